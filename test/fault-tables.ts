@@ -1,7 +1,7 @@
 /** The manual's tables of faults: the entries of `faultKinds`, with the details that only a reader needs. */
 
 import { faultKinds, meansOnBoards, whyImpossible } from "../controller/experiment/fault-kinds.ts";
-import { nodeFaultKinds, survivableFaultKinds } from "../controller/tester/run/result.ts";
+import { nodeFaultKinds, survivableFaultKinds } from "../controller/tester/plan/faults/kinds.ts";
 
 type Notes = Readonly<Record<string, string>>;
 

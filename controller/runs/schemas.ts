@@ -9,7 +9,7 @@ import { consistencyModels } from "../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../check/workloads/orders.ts";
 import { recordedRequests } from "../experiment/file/schema.ts";
 import { workloadNames } from "../experiment/programs/workload-names.ts";
-import type { DrawnEntry } from "../tester/run/result.ts";
+import type { DrawnEntry } from "../tester/plan/faults/kinds.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
 export const labels = [1, 4, 6, 7, 8, 9] as const;

@@ -113,7 +113,7 @@ export const modules: Rules = {
   ],
 };
 
-/** The layers inside the two largest modules. A module's own name stands for what is in none of its other layers. */
+/** The layers inside the largest modules. A module's own name stands for what is in none of its other layers. */
 export const layers: Rules = {
   "controller/bench/setup": inController("bench", "bench/cutters", "bench/keys", "bench/cluster"),
   "controller/bench/panel": inController("bench", "bench/cutters"),
@@ -128,6 +128,19 @@ export const layers: Rules = {
   "controller/experiment": inController("experiment/services", "experiment/planner"),
   "controller/experiment/services": [],
   "controller/experiment/planner": [],
+
+  // In the order of the data. Each step imports only those before it.
+  "controller/tester/plan": [],
+  "controller/tester/programs": inTester("plan"),
+  "controller/tester/world": inTester("plan", "programs"),
+  "controller/tester/clients": inTester("plan", "programs", "world"),
+  "controller/tester/run": inTester("plan", "programs", "world", "clients"),
+  "controller/tester/verdict": inTester("plan", "programs", "clients", "run"),
+  "controller/tester/shrink": inTester("plan", "programs", "clients", "run", "verdict"),
+  "controller/tester/report": inTester("plan", "world", "clients", "run", "verdict", "shrink"),
+  "controller/tester/boards": inTester("plan", "programs", "world", "clients", "run"),
+  "controller/tester/stages": inTester("plan", "programs", "world", "clients", "run", "verdict"),
+  "controller/tester": inTester("plan", "programs", "clients", "run", "verdict", "shrink", "report", "stages"),
 };
 
 /** The folders that the rules apply to. */
@@ -189,4 +202,8 @@ export function isForTests(path: string): boolean {
 
 function inController(...folders: readonly string[]): readonly string[] {
   return folders.map((folder) => `controller/${folder}`);
+}
+
+function inTester(...folders: readonly string[]): readonly string[] {
+  return inController(...folders.map((folder) => `tester/${folder}`));
 }

@@ -33,6 +33,8 @@ test.each([
     "The layer controller/experiment/services may not",
   ],
   ["controller/bench/run.ts", "controller/bench/setup/any.ts", "The layer controller/bench may not"],
+  ["controller/tester/world/traffic.ts", "controller/tester/run/run.ts", "The layer controller/tester/world may not"],
+  ["controller/tester/run/run.ts", "controller/tester/test.ts", "The layer controller/tester/run may not"],
   ["controller/benchmark/speed.ts", "controller/experiment/model.ts", "controller/benchmark may import only"],
   ["controller/base/words.ts", "controller/check/check.ts", "controller/base may import only"],
   ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],

@@ -8,8 +8,8 @@ import { listed } from "../../base/words.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import { adapterFaultName, adapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import { nodeCountMax, type TestOptions } from "../../runs/tester/test-options.ts";
+import { nodeFaultKinds } from "../../tester/plan/faults/kinds.ts";
 import { parseSchedule } from "../../tester/plan/stage-schedule.ts";
-import { nodeFaultKinds } from "../../tester/run/result.ts";
 import { amountOf, invalidValue } from "../options.ts";
 
 /** The defaults with `--nemesis all`: time for each kind of fault, and requests in the moments that matter. */

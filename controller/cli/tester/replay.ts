@@ -9,7 +9,7 @@ import type { Difference } from "../../runs/comparison.ts";
 import { labels } from "../../runs/schemas.ts";
 import type { StoredTestRun } from "../../runs/stored-run.ts";
 import { repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
-import { NodeFailure } from "../../tester/plan/settings.ts";
+import { NodeFailure } from "../../tester/programs/failures.ts";
 import type { TestResult } from "../../tester/run/result.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 

@@ -3,9 +3,9 @@
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { stageNames } from "../../tester/plan/stage-names.ts";
+import type { ProgramCommand } from "../../tester/programs/command.ts";
 import { findCommand } from "../../tester/programs/find-program.ts";
 import { BuildFailure } from "../../tester/programs/go-build.ts";
-import type { ProgramCommand } from "../../tester/programs/process/supervisor.ts";
 import { Transcript } from "../../tester/programs/process/transcript.ts";
 import type { ReportedTestRun } from "../../tester/report/figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";

@@ -5,7 +5,7 @@ import { sourceEntry } from "../../base/child/child.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { memoryKibIn } from "../../base/child/memory.ts";
 import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
-import { NodeFailure } from "../../tester/plan/settings.ts";
+import { NodeFailure } from "../../tester/programs/failures.ts";
 import { ProgramProcess } from "../../tester/programs/process/supervisor.ts";
 import { checkEveryMs } from "../../tester/programs/process/time-limit.ts";
 import type { SeedsResult } from "../grade.ts";

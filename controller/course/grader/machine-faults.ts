@@ -6,7 +6,7 @@ import { basename, isAbsolute, join, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { orElse, readBytes } from "../../base/file-system.ts";
-import type { ProgramFailure } from "../../tester/run/result.ts";
+import type { ProgramFailure } from "../../tester/programs/failures.ts";
 import { inside } from "../judge/confinement.ts";
 import { readText } from "../work/code-file.ts";
 

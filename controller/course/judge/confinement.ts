@@ -17,7 +17,7 @@ import {
 } from "node:fs";
 import { dirname, isAbsolute, join, normalize } from "node:path";
 import { entriesIn, orElse } from "../../base/file-system.ts";
-import type { ProgramCommand } from "../../tester/programs/process/supervisor.ts";
+import type { ProgramCommand } from "../../tester/programs/command.ts";
 import { isWithin } from "../own-files.ts";
 
 /** What confined processes see besides the system's folders, and what they must not see even if it lies in one. */

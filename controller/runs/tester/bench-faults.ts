@@ -3,8 +3,8 @@
 import { type Bench, trunksOf } from "../../../hardware/bench.ts";
 import type { Fault, Target } from "../../experiment/model.ts";
 import { directBench } from "../../tester/boards/network.ts";
+import type { NodeFaultKind } from "../../tester/plan/faults/kinds.ts";
 import type { TestSettings } from "../../tester/plan/settings.ts";
-import type { NodeFaultKind } from "../../tester/run/result.ts";
 
 /** The faults, and the bench on which they are planned. */
 export type BenchFaults = { readonly bench: Bench; readonly faults: readonly { readonly fault: Fault }[] };

@@ -5,10 +5,10 @@ import { isReport } from "../../../device/node/raft-reports.ts";
 import type { Death } from "../../../sim/nodes/node-host.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { keyOf } from "../../check/workloads/calls.ts";
+import type { ProgramCommand } from "../../tester/programs/command.ts";
+import { inVirtualTime } from "../../tester/programs/command.ts";
 import { type HostTools, ProcessHost } from "../../tester/programs/process/host.ts";
 import { messageIds } from "../../tester/programs/process/message-ids.ts";
-import type { ProgramCommand } from "../../tester/programs/process/supervisor.ts";
-import { inVirtualTime } from "../../tester/run/execute.ts";
 
 /** What to repeat. */
 export type RecordedNode = {

@@ -4,9 +4,9 @@ import type { ConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import type { TopologyName } from "../../experiment/programs/topology.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import type { NodeFaultKind } from "../../tester/plan/faults/kinds.ts";
 import type { LatencyDistribution } from "../../tester/plan/settings.ts";
 import type { StageName } from "../../tester/plan/stage-names.ts";
-import type { NodeFaultKind } from "../../tester/run/result.ts";
 
 /** The options as commander parses them. */
 export type TestOptions = {

@@ -10,9 +10,10 @@ import { createServices, type NodeService } from "../../../sim/nodes/services.ts
 import { Clients, readAnswer } from "../clients/clients.ts";
 import type { BoardConditions } from "../clients/final-requests.ts";
 import { Load } from "../clients/load.ts";
-import { type TestSettings, unknownReceiver } from "../plan/settings.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
+import type { TestSettings } from "../plan/settings.ts";
 import type { Requests } from "../plan/workloads/workload.ts";
-import type { NodeFault } from "../run/result.ts";
+import { unknownReceiver } from "../programs/failures.ts";
 import { Liars } from "../world/liars.ts";
 import type { OwnCall } from "./protocol.ts";
 import type { Recording } from "./recording.ts";

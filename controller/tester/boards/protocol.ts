@@ -9,7 +9,8 @@ import type { BenchAction } from "../../base/bench-action.ts";
 import type { CommonSetup, Greeting } from "../../bench/agents/payloads.ts";
 import type { NetworkLimits } from "../../experiment/programs/server-settings.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
-import type { BypassWay, ProgramFailure } from "../run/result.ts";
+import type { BypassWay } from "../programs/bypass.ts";
+import type { ProgramFailure } from "../programs/failures.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {

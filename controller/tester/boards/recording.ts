@@ -3,7 +3,7 @@
 import type { Message } from "../../../device/node/message.ts";
 import { MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { Flight, MessageLog, NodeEvent } from "../../../sim/nodes/nodes.ts";
-import { NodeFailure } from "../plan/settings.ts";
+import { NodeFailure } from "../programs/failures.ts";
 
 type Arrival = { readonly atUs: number; readonly lost: Flight["lost"] };
 

@@ -3,7 +3,7 @@ import { numberOf, parseExact, stringifyExact } from "../../../device/node/exact
 import { type Body, isRefusal, type Message } from "../../../device/node/index.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { meshBench } from "../plan/node-bench.ts";
-import type { StartHost } from "../run/driver.ts";
+import type { StartHost } from "../programs/host-listener.ts";
 import { startDatabase, startLock, startLogs, startText } from "../run/programs.fixture.ts";
 import { tryHosts } from "../run/run.fixture.ts";
 

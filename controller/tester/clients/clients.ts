@@ -5,8 +5,8 @@ import { type Body, errorCodes, isDefinite, type Message } from "../../../device
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { NodeFailure } from "../plan/settings.ts";
 import { answerProblem, type Workload, withEmptyFields } from "../plan/workloads/workload.ts";
+import { NodeFailure } from "../programs/failures.ts";
 
 /** A request to a node. */
 export type Question = {
@@ -176,4 +176,9 @@ export function readAnswer(
   const problem = answerProblem(answer, fields);
   if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`);
   return { answer, outcome: "ok" };
+}
+
+/** Whether this is the name of a client. */
+export function isClient(name: string): boolean {
+  return /^c\d/.test(name);
 }

@@ -7,7 +7,6 @@ import type { Call } from "../../check/workloads/calls.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { predates, type TestSettings } from "../plan/settings.ts";
 import { type Requests, settleUs } from "../plan/workloads/workload.ts";
-import type { Recovery } from "../run/result.ts";
 import type { Clients } from "./clients.ts";
 
 /** What the final requests use. */
@@ -243,3 +242,17 @@ function haveServedTogether(calls: readonly Call[], nodeCount: number): boolean 
 function roundOf(bodies: readonly Body[], needs: Round["needs"]): Round {
   return { next: ({ length }) => bodies[length] ?? null, needs };
 }
+
+/** How the nodes answered after the last fault. */
+export type Recovery = {
+  /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */
+  readonly reads: "every key" | "every node" | "probe";
+  /** The nodes that answered all final requests. */
+  readonly answering: readonly string[];
+  /** The nodes whose answers the verdict needs, and lacks after the wait from `fromUs` to `toUs`. */
+  readonly lacking: readonly string[];
+  readonly fromUs: number;
+  readonly toUs: number;
+  /** Set if the quiet time before the final requests was extended by all stalls of the machine. */
+  readonly hasSettled?: true;
+};

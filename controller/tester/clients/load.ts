@@ -6,11 +6,11 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
-import type { Recovery } from "../run/result.ts";
-import { findHang, type Records } from "../verdict/hangs.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
+import type { Recovery } from "./final-requests.ts";
 import { type BoardConditions, FinalRequests } from "./final-requests.ts";
+import { findHang, type Records } from "./unanswered.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
 const patienceMs = 5_000;

@@ -9,8 +9,8 @@ import { commandText } from "../../base/command-text.ts";
 import { codeBytesMax, readBytes } from "../../base/file-system.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
+import type { ProgramCommand } from "./command.ts";
 import { buildGo } from "./go-build.ts";
-import type { ProgramCommand } from "./process/supervisor.ts";
 import { findPython, sitecustomize, withPythonSettings } from "./python.ts";
 
 /** The interpreter command for each file extension. */

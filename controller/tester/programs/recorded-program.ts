@@ -2,8 +2,8 @@
 
 import type { Turn } from "../../../device/node/index.ts";
 import type { Death } from "../../../sim/nodes/node-host.ts";
-import { NodeFailure } from "../plan/settings.ts";
-import type { StartHost } from "../run/driver.ts";
+import { NodeFailure } from "./failures.ts";
+import type { StartHost } from "./host-listener.ts";
 
 /** How a turn has ended, and whether the node has answered `init` in it. */
 export type RecordedTurn = { readonly outcome: Turn | Death; readonly isReady: boolean };

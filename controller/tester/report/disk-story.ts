@@ -3,7 +3,7 @@
 import { printable } from "../../../device/printable.ts";
 import { count } from "../../base/words.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
-import type { DiskStop } from "../run/result.ts";
+import type { DiskStop } from "../world/disk/node-directory.ts";
 import type { ReportedTestRun } from "./figures.ts";
 
 /** One line of the story. `isDamage` marks what was lost, and the stop itself. */

@@ -3,7 +3,8 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { nodeFaultKinds, type TestResult } from "../run/result.ts";
+import { nodeFaultKinds } from "../plan/faults/kinds.ts";
+import type { TestResult } from "../run/result.ts";
 import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
 import { kindsTried } from "../verdict/faults.ts";
 

@@ -15,11 +15,11 @@ import {
   reportPage,
   storyLineHtml,
 } from "../../experiment/report/report-html.ts";
-import type { DiskStop } from "../run/result.ts";
+import { isClient } from "../clients/clients.ts";
 import { sizeText } from "../shrink/variant.ts";
 import { bodyText, flightRemark } from "../verdict/body-text.ts";
-import { isClient } from "../verdict/costs.ts";
 import { lossReasons } from "../verdict/judge.ts";
+import type { DiskStop } from "../world/disk/node-directory.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";

@@ -4,7 +4,8 @@ import { grouped, seconds } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
 import { axis, rounded, type Scale } from "../../experiment/report/time-axis.ts";
-import type { NodeFault, TestResult } from "../run/result.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
+import type { TestResult } from "../run/result.ts";
 import type { StableElement } from "../verdict/stable-latency.ts";
 import type { ReportedTestRun } from "./figures.ts";
 

@@ -4,7 +4,7 @@ import type { RaftReport } from "../../../device/node/raft-reports.ts";
 import type { NodeEvent, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { type StoryLine, votesText } from "../../base/story-line.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
-import type { NodeFault } from "../run/result.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 
 type ReportOf<Type extends RaftReport["type"]> = Extract<RaftReport, { readonly type: Type }>;
 

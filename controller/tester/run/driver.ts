@@ -1,13 +1,14 @@
 /** Advances the time of a test run: from event to event in virtual time, or in real time without the stalls of the machine. */
 
 import { getHeapStatistics } from "node:v8";
-import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import { grouped, seconds } from "../../base/words.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import { EndlessTurn, type HostListener, type TestSettings } from "../plan/settings.ts";
+import { EndlessTurn } from "../programs/failures.ts";
+import type { HostListener, StartHost } from "../programs/host-listener.ts";
 import { type Guard, Interrupted } from "../programs/modules/guard.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
+import type { DirectedSettings } from "./director.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
 import { TestRun } from "./run.ts";
 
@@ -17,9 +18,6 @@ export type Watcher = {
   onProgress(doneUs: number): void;
   isInterrupted(): boolean;
 };
-
-/** Starts the program of a node, which reports to the listener. */
-export type StartHost = (start: HostStart, listener: HostListener) => Host;
 
 const watchEveryMs = 50;
 /** A timer takes at least 1 ms, ten times as long as a message to a client or a service. Shorter waits use none. */
@@ -61,7 +59,7 @@ export class TestDriver {
 
   /** @param guard For a program in this process, which must be interrupted if it does not end. */
   constructor(
-    settings: TestSettings,
+    settings: DirectedSettings,
     startHost: StartHost,
     watcher: Watcher,
     guard: Guard | null,

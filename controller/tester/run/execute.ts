@@ -1,25 +1,27 @@
 /** Executes a test run with processes or with a program in this process, and returns what it recorded. */
 
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import type { Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { hasTrait } from "../../experiment/fault-kinds.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
-import { NodeFailure, predates, type TestSettings } from "../plan/settings.ts";
-import { addressVariables, type NodeAddress, namedAddresses, simulatedVariables } from "../programs/addresses.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import { addressVariables, type NodeAddress, namedAddresses } from "../programs/addresses.ts";
+import type { ProgramCommand } from "../programs/command.ts";
+import { inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
+import { NodeFailure } from "../programs/failures.ts";
+import type { StartHost } from "../programs/host-listener.ts";
 import { type Guard, withGuard } from "../programs/modules/guard.ts";
-import { withoutCertificates } from "../programs/modules/launcher.ts";
 import { ProcessHost } from "../programs/process/host.ts";
 import { messageIds } from "../programs/process/message-ids.ts";
 import { OutsideFiles } from "../programs/process/outside-files.ts";
-import type { ProgramCommand } from "../programs/process/supervisor.ts";
 import type { Transcript } from "../programs/process/transcript.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
-import { Abandoned, type StartHost, TestDriver, type Watcher } from "./driver.ts";
+import type { DirectedSettings } from "./director.ts";
+import { Abandoned, TestDriver, type Watcher } from "./driver.ts";
 import type { TestResult } from "./result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
@@ -50,11 +52,8 @@ export type TestTools = {
 /** Takes all calls and faults so far, and the new events. The calls are complete up to `untilUs`, which is infinite at the end. */
 export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "faults">, untilUs: number) => void;
 
-/** Loaded into Node.js programs, so that they keep virtual time. */
-export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
-
 /** Executes a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
-export function runTest(settings: TestSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
+export function runTest(settings: DirectedSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
   const data = new DataDirectories(
     tools.cleanup,
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
@@ -136,25 +135,4 @@ export function startInProcess(program: Program): StartHost {
     queueMicrotask(() => listener.onReady(start.id));
     return host;
   };
-}
-
-/** The command with an environment in which Node.js programs keep virtual time. */
-export function inVirtualTime(command: ProgramCommand, run: Pick<TestSettings, "storedFormat">): ProgramCommand {
-  const { NODE_OPTIONS: options = "" } = command.environment;
-  const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
-  const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
-  return {
-    ...command,
-    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
-  };
-}
-
-/** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */
-export function withSimulatedNetwork(
-  command: ProgramCommand,
-  node: string,
-  addresses: readonly NodeAddress[],
-): ProgramCommand {
-  const variables = simulatedVariables(node, addresses, command.isServer === true);
-  return { ...command, environment: { ...command.environment, ...variables } };
 }

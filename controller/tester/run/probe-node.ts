@@ -5,14 +5,16 @@ import { isReport } from "../../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../../device/node/turns.ts";
 import { count } from "../../base/words.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld, Runaway, type TestSettings } from "../plan/settings.ts";
+import type { TestSettings } from "../plan/settings.ts";
 import { namedAddresses } from "../programs/addresses.ts";
+import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, Runaway } from "../programs/failures.ts";
 import { initiator } from "../programs/process/host.ts";
 import { parseMessage } from "../programs/process/parse-message.ts";
-import { type ProgramCommand, ProgramProcess } from "../programs/process/supervisor.ts";
+import { ProgramProcess } from "../programs/process/supervisor.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
-import { inVirtualTime, type TestTools, withSimulatedNetwork } from "./execute.ts";
+import type { TestTools } from "./execute.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };

@@ -3,11 +3,12 @@
 import { join } from "node:path";
 import { LogFile } from "../../bench/local/log-file.ts";
 import type { TestSettings } from "../plan/settings.ts";
+import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
 import { isListening, localAddresses } from "../programs/local-ports.ts";
-import { type ProgramCommand, ProgramProcess } from "../programs/process/supervisor.ts";
+import { ProgramProcess } from "../programs/process/supervisor.ts";
 import { forStart, lateServer } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
-import { inVirtualTime, type TestTools, withSimulatedNetwork } from "./execute.ts";
+import type { TestTools } from "./execute.ts";
 
 const pollEveryMs = 50;
 

@@ -5,97 +5,16 @@ import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
+import type { Recovery } from "../clients/final-requests.ts";
+import type { DrawnEntry, IdleFault, NodeFault } from "../plan/faults/kinds.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
-import type { StoppedDisk } from "../world/disk/node-directory.ts";
-
-/** The faults of `--nemesis all`. A correct system with majorities gives no wrong answer under any of them. */
-export const survivableFaultKinds = [
-  "partition",
-  "one-way",
-  "noise",
-  "crash",
-  "pause",
-  "power-cut",
-  "clock-jump",
-  "disk-full",
-] as const;
-
-/** The faults that `--nemesis` accepts. */
-export const nodeFaultKinds = [...survivableFaultKinds, "clock-drift", "bit-rot", "lost-flush", "lie"] as const;
-
-/** A fault of nodes or of the cables between them. */
-export type NodeFaultKind = (typeof nodeFaultKinds)[number] | AdapterKind;
-
-/** A period in which a fault was active. */
-export type NodeFault = {
-  /** A fault kind from `--nemesis` or from an experiment file. */
-  readonly kind: string;
-  /** Sentences that describe the start and the end of the fault. */
-  readonly text: string;
-  readonly endText: string;
-  readonly fromUs: number;
-  readonly toUs: number;
-};
-
-/** A fault that affected nothing. `why` ends a sentence; `line` is that of an experiment's file. */
-export type IdleFault = { readonly kind: string; readonly why: string; readonly line?: number | undefined };
-
-/** A way in which a program can escape some kinds of faults. `analysis/fault-reach.ts` has the kinds, and explains each way. */
-export type BypassWay = {
-  readonly way:
-    | "connections"
-    | "sockets"
-    | "simulated sockets"
-    | "unfollowed files"
-    | "outside files"
-    | "shared file system"
-    | "files"
-    | "signals";
-  readonly file?: string;
-  /** Why the bench lacks what it would need. */
-  readonly reason?: string;
-};
-
-/** Such a way, and the node at which it was seen. */
-export type Bypass = BypassWay & { readonly node: string };
-
-/** A crash or a power cut of a node that has files. */
-export type DiskStop = StoppedDisk & {
-  readonly node: string;
-  readonly kind: "crash" | "power-cut";
-  readonly atUs: number;
-};
-
-/** An element of a list in the experiment that repeats a run of `--nemesis`. */
-export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
-  readonly list: "faults" | "leaders" | "newKeys" | "stops";
-  readonly fields: object;
-};
-
-/** How the nodes answered after the last fault. */
-export type Recovery = {
-  /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */
-  readonly reads: "every key" | "every node" | "probe";
-  /** The nodes that answered all final requests. */
-  readonly answering: readonly string[];
-  /** The nodes whose answers the verdict needs, and lacks after the wait from `fromUs` to `toUs`. */
-  readonly lacking: readonly string[];
-  readonly fromUs: number;
-  readonly toUs: number;
-  /** Set if the quiet time before the final requests was extended by all stalls of the machine. */
-  readonly hasSettled?: true;
-};
+import type { Bypass } from "../programs/bypass.ts";
+import type { ProgramFailure } from "../programs/failures.ts";
+import type { DiskStop } from "../world/disk/node-directory.ts";
 
 /** A line that a node wrote to standard error. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
-
-/** An error of a learner's program, which ended the test run: what happened, where, and what to try. */
-export type ProgramFailure = {
-  readonly message: string;
-  /** The last lines that the program wrote to standard error, or where it threw an error. */
-  readonly lastErrors: readonly string[];
-};
 
 /** A finished test run. All times are microseconds since its start. */
 export type TestResult = {

@@ -7,9 +7,10 @@ import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { meshBench } from "../plan/node-bench.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import { workloads } from "../plan/workloads/index.ts";
+import type { StartHost } from "../programs/host-listener.ts";
 import { withGuard } from "../programs/modules/guard.ts";
 import { judgeTestRun } from "../verdict/judge.ts";
-import { type StartHost, TestDriver } from "./driver.ts";
+import { TestDriver } from "./driver.ts";
 import { recordTestRun, startInProcess } from "./execute.ts";
 
 /** What differs from the usual settings. */

@@ -4,10 +4,10 @@ import { bracha } from "../../../device/algorithms/byzantine/index.ts";
 import type { Program } from "../../../device/node/index.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { meshBench } from "../plan/node-bench.ts";
+import type { StartHost } from "../programs/host-listener.ts";
 import { Interrupted } from "../programs/modules/guard.ts";
 import { testCaveats } from "../report/figures.ts";
 import { tryCase } from "../stages/in-process.ts";
-import type { StartHost } from "./driver.ts";
 import { startInProcess } from "./execute.ts";
 import {
   forgetfulSet,

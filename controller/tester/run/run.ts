@@ -10,17 +10,11 @@ import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
 import { Clients } from "../clients/clients.ts";
 import { Load } from "../clients/load.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import {
-  NodeFailure,
-  OutsideWorld,
-  predates,
-  Runaway,
-  silence,
-  type TestSettings,
-  unknownReceiver,
-} from "../plan/settings.ts";
-import { Director } from "../stages/director.ts";
+import { predates, type TestSettings } from "../plan/settings.ts";
+import type { Bypass } from "../programs/bypass.ts";
+import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import { DiskFaults } from "../world/disk/disk-faults.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import { DrawnStops, RecordedStops, type StopChoice, type StopKind } from "../world/disk/stop-choice.ts";
@@ -32,7 +26,8 @@ import { Flood, FloodWatch } from "../world/flood.ts";
 import { travelUs } from "../world/latency.ts";
 import { Liars } from "../world/liars.ts";
 import { scheduledNoise, Traffic } from "../world/traffic.ts";
-import type { Bypass, NodeFault, TestResult } from "./result.ts";
+import type { DirectedSettings, Director } from "./director.ts";
+import type { TestResult } from "./result.ts";
 import { hasServers, RunSockets } from "./run-sockets.ts";
 
 /** How long a node may take to start. */
@@ -72,7 +67,7 @@ export class TestRun {
   readonly #preparerOf = new Map<string, string>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
-  constructor(settings: TestSettings, start: StartNode, directories: NodeDirectories | null = null) {
+  constructor(settings: DirectedSettings, start: StartNode, directories: NodeDirectories | null = null) {
     const { workload, workloadSettings, seed, bench, latency, isRealTime } = settings;
     const random = createRandom(seed);
     this.#settings = settings;
@@ -136,9 +131,8 @@ export class TestRun {
     this.#attachServices(random.fork("services"));
     this.#faults = new SimulatedFaults(settings, world, random.fork("faults"), executor);
     this.#former = predates(6, settings) ? new FormerFaults(settings, world, shared, executor) : null;
-    const { stageCase } = settings;
     const parts = { world, traffic: this.#traffic, clients: this.#clients, load: this.load, random: shared };
-    this.#director = stageCase === undefined ? null : new Director(settings, stageCase, parts);
+    this.#director = settings.createDirector?.(settings, parts) ?? null;
     world.queue.at(startUsMax, () => {
       const late = this.#traffic.unreadyNode;
       if (this.beganAtUs !== null || late === undefined) return;

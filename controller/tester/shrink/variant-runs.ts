@@ -3,11 +3,12 @@
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
-import { OutsideWorld, type TestSettings } from "../plan/settings.ts";
+import { suspectOf, worksWithOthers } from "../clients/unanswered.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import { OutsideWorld } from "../programs/failures.ts";
 import type { TestTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { TestResult } from "../run/result.ts";
-import { suspectOf, worksWithOthers } from "../verdict/hangs.ts";
 import { judgeTestRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { Shrinker } from "./shrink.ts";

@@ -5,9 +5,10 @@ import { groupBy } from "../../../device/lists.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import type { DrawnEntry } from "../plan/faults/kinds.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { Slot } from "../plan/workloads/workload.ts";
-import type { DrawnEntry, TestResult } from "../run/result.ts";
+import type { TestResult } from "../run/result.ts";
 import type { JudgedTestRun } from "../verdict/judge.ts";
 
 /** What differs from the original run. Times count from the clients' start. */

@@ -3,7 +3,7 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { count, grouped } from "../../base/words.ts";
 import { rules } from "../../check/raft/rules.ts";
-import { isClient } from "../verdict/costs.ts";
+import { isClient } from "../clients/clients.ts";
 import { agree, type StageContext, Stall, until, type Waiting } from "./progress.ts";
 
 const roundTripsMax = 20;

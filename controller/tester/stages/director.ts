@@ -1,12 +1,10 @@
 /** Carries out the schedule of a stage. It aims faults by the nodes' reports, and measures time in their election timeouts. */
 
-import type { Random } from "../../../device/random.ts";
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
-import type { Flight, NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
+import type { Flight, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
-import type { Clients } from "../clients/clients.ts";
-import type { Load } from "../clients/load.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 import { predates, type TestSettings } from "../plan/settings.ts";
 import { isLaterStage } from "../plan/stage-names.ts";
 import {
@@ -16,8 +14,7 @@ import {
   type StageCase,
   type StageRecord,
 } from "../plan/stage-schedule.ts";
-import type { NodeFault } from "../run/result.ts";
-import type { Traffic } from "../world/traffic.ts";
+import type { Director, DirectorParts } from "../run/director.ts";
 import { audit } from "./audit.ts";
 import { ClusterView } from "./cluster-view.ts";
 import { rejoin, staySmall, uncompactedMax } from "./costs.ts";
@@ -39,20 +36,11 @@ import {
 import { Sessions } from "./sessions.ts";
 import { StageStory } from "./story.ts";
 
-/** The parts of a test run that its director uses. `load` only keeps the calls. */
-export type DirectorParts = {
-  readonly world: NodeWorld;
-  readonly traffic: Traffic;
-  readonly clients: Clients;
-  readonly load: Load;
-  readonly random: Random;
-};
-
 const bulkRequests = { tail: 60, fill: 60, grow: 1_200 };
 const bulkClients = 4;
 
 /** The director of one run. */
-export class Director {
+export class StageDirector implements Director {
   readonly #stageCase: StageCase;
   readonly #parts: DirectorParts;
   readonly #scene: StageContext;

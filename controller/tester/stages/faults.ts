@@ -1,7 +1,7 @@
 /** Records when the faults of a stage begin and end, and injects those that need more than a setting of the network. */
 
 import { listed } from "../../base/words.ts";
-import type { NodeFault } from "../run/result.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { Traffic } from "../world/traffic.ts";
 import { electDespite, type StageContext, until, type Waiting } from "./progress.ts";
 import type { StageStory } from "./story.ts";

@@ -5,14 +5,16 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import { meshBench } from "../plan/node-bench.ts";
-import { NodeFailure, type TestSettings } from "../plan/settings.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { StageCase } from "../plan/stage-schedule.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
+import { NodeFailure } from "../programs/failures.ts";
+import type { DirectedSettings } from "../run/director.ts";
 import type { TestResult } from "../run/result.ts";
 import { TestRun } from "../run/run.ts";
 import { judgeTestRun } from "../verdict/judge.ts";
 import type { StoryStep } from "../verdict/raft-story.ts";
+import { StageDirector } from "./director.ts";
 import { casesOfStage } from "./schedules/plots.ts";
 import { propertyOf, type Search, type StageRun, search, shrink } from "./search.ts";
 
@@ -50,7 +52,7 @@ export function tryCase(program: Program, stageCase: StageCase, { shrinks = fals
 }
 
 /** The settings of a test run that runs a case. `names` replace `n0`, `n1`, …. */
-export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): TestSettings {
+export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): DirectedSettings {
   const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   return {
     workload: linearizableStore,
@@ -71,12 +73,13 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
     faultIntervalUs: 0,
     isRealTime,
     stageCase,
+    createDirector: (settings, parts) => new StageDirector(settings, stageCase, parts),
   };
 }
 
 /** Executes a test run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
 export function runInProcess(
-  settings: TestSettings,
+  settings: DirectedSettings,
   program: Program,
   guard = (run: () => void, _testRun: TestRun) => run(),
 ): TestResult {

@@ -7,6 +7,7 @@ import type { StageName } from "../plan/stage-names.ts";
 import type { StageCase } from "../plan/stage-schedule.ts";
 import { withGuard } from "../programs/modules/guard.ts";
 import { Transcript } from "../programs/process/transcript.ts";
+import type { DirectedSettings } from "../run/director.ts";
 import { runGuarded } from "../run/driver.ts";
 import { type NodeProgram, runTest, type TestTools } from "../run/execute.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
@@ -124,7 +125,7 @@ function casesOf(
 }
 
 /** Runs a program as the labs do, so that a case has the same result in both. */
-async function runModule(settings: TestSettings, program: Program, { watcher }: TestTools): Promise<TestResult> {
+async function runModule(settings: DirectedSettings, program: Program, { watcher }: TestTools): Promise<TestResult> {
   // Signals are handled between turns of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
   watcher.onProgress(0);

@@ -1,5 +1,6 @@
 /** The messages and latencies of a test run, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
 
+import { isClient } from "../clients/clients.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import type { TestResult } from "../run/result.ts";
 import { type StableElement, stableElements } from "./stable-latency.ts";
@@ -27,9 +28,4 @@ export function measureTestRun({ calls, events }: TestResult, workload: Workload
     operations: calls.filter(({ request: { type = "" } }) => workload.followUps?.includes(type) !== true).length,
     stable: workload.growingSet === undefined ? [] : stableElements(workload.growingSet(calls)),
   };
-}
-
-/** Whether this is the name of a client. */
-export function isClient(name: string): boolean {
-  return /^c\d/.test(name);
 }

@@ -7,7 +7,9 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
-import type { Bypass, IdleFault, NodeFault, TestResult } from "../run/result.ts";
+import type { IdleFault, NodeFault } from "../plan/faults/kinds.ts";
+import type { Bypass } from "../programs/bypass.ts";
+import type { TestResult } from "../run/result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
 type Recorded = Pick<TestResult, "faults" | "bypasses" | "events" | "nodes">;

@@ -1,7 +1,8 @@
 /** Whether a test run of a learner's nodes had the faults that it was asked for. */
 
 import { type Judged, kept } from "../../check/workloads/calls.ts";
-import type { IdleFault, NodeFaultKind, TestResult } from "../run/result.ts";
+import type { IdleFault, NodeFaultKind } from "../plan/faults/kinds.ts";
+import type { TestResult } from "../run/result.ts";
 import { nemesisKind, unreachedKinds } from "./fault-reach.ts";
 
 /** The faults of `--nemesis`. */

@@ -2,7 +2,7 @@
 
 import { groupBy } from "../../../device/lists.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
-import type { NodeFault } from "../run/result.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 import { bodyText } from "./body-text.ts";
 
 /** A segment without a digit may still be an id, whose few requests have all had bad luck. */

@@ -16,7 +16,8 @@ import type { ServerSettings } from "../../experiment/programs/server-settings.t
 import { isLaterStage, stageNames } from "../plan/stage-names.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
-import type { ProgramFailure, TestResult } from "../run/result.ts";
+import type { ProgramFailure } from "../programs/failures.ts";
+import type { TestResult } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";

@@ -4,7 +4,8 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { grouped } from "../../base/words.ts";
-import { predates, Runaway, type TestSettings } from "../plan/settings.ts";
+import { predates, type TestSettings } from "../plan/settings.ts";
+import { Runaway } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
 
 /** Between nodes: `messages` in each window, or `perRequest` for each request and pair of nodes if that is more. */

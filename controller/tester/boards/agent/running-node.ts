@@ -5,7 +5,7 @@ import type { Readable } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Message } from "../../../../device/node/message.ts";
 import { orElse } from "../../../base/file-system.ts";
-import { EndlessTurn, NodeFailure, Runaway } from "../../plan/settings.ts";
+import { EndlessTurn, NodeFailure, Runaway } from "../../programs/failures.ts";
 import { type HostTools, ProcessHost } from "../../programs/process/host.ts";
 import { messageIds } from "../../programs/process/message-ids.ts";
 import { OutsideFiles } from "../../programs/process/outside-files.ts";

@@ -22,7 +22,7 @@ import { entriesIn, type FolderEntry, orElse } from "../../../base/file-system.t
 import { LoopDisk } from "../../../bench/disks/loop-disk.ts";
 import { MountSpace } from "../../../bench/disks/mount-space.ts";
 import { needsPrepared } from "../../../experiment/fault-kinds.ts";
-import type { ProgramCommand } from "../../programs/process/supervisor.ts";
+import type { ProgramCommand } from "../../programs/command.ts";
 import { findPython, withPythonSettings } from "../../programs/python.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
 import { mirrorMachine } from "./mirror.ts";

@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import type { Body } from "../../../../device/node/message.ts";
 import { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { type HttpRequest, httpTypeOf } from "../../../check/workloads/http-calls.ts";
-import type { NodeFailure } from "../../plan/settings.ts";
+import type { NodeFailure } from "../../programs/failures.ts";
 import { isListening } from "../../programs/local-ports.ts";
 import { ProcessHost } from "../../programs/process/host.ts";
 import { ProgramProcess } from "../../programs/process/supervisor.ts";

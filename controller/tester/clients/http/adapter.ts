@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { bundle, ownModule } from "../../../base/child/bundle.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
+import type { ProgramCommand } from "../../programs/command.ts";
 import { localAddresses } from "../../programs/local-ports.ts";
-import type { ProgramCommand } from "../../programs/process/supervisor.ts";
 
 /** The name of the adapter's file. Its arguments are the nodes' addresses as JSON, and then the server's command. */
 const adapterFile = "http-adapter.cjs";

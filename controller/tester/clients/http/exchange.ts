@@ -1,8 +1,8 @@
 /** What a client sends to an HTTP server and makes of its response, in the simulator and over real sockets alike. */
 
-import { parseExact } from "../../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
+import { jsonOrText } from "../../world/sockets/payload.ts";
 
 /** A request that is ready to be sent. The names of its headers are in lower case. */
 export type EncodedRequest = {
@@ -74,12 +74,3 @@ const compressedAnswer: Body = {
   code: errorCodes.crash,
   text: "the response is compressed, which the client does not accept",
 };
-
-/** The value of a JSON text; otherwise the text itself. */
-export function jsonOrText(text: string): unknown {
-  try {
-    return parseExact(text);
-  } catch {
-    return text;
-  }
-}

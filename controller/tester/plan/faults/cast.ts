@@ -6,7 +6,7 @@ import type { Bench } from "../../../../hardware/model.ts";
 import { manners } from "../../../base/bench-action.ts";
 import { listed } from "../../../base/words.ts";
 import type { Fault, Target } from "../../../experiment/model.ts";
-import type { NodeFault } from "../../run/result.ts";
+import type { NodeFault } from "./kinds.ts";
 import type { Group, Shape } from "./scenes.ts";
 import { separationText, undoneJumpText, wordsOf } from "./words.ts";
 

@@ -12,8 +12,8 @@ import { Roles } from "../../../experiment/roles.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { Planner } from "../../../experiment/separation.ts";
 import { type Lack, Targets } from "../../../experiment/targets.ts";
-import type { IdleFault } from "../../run/result.ts";
 import { predates, type TestSettings } from "../settings.ts";
+import type { IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
 

@@ -3,7 +3,7 @@
 import { formatDurationUs } from "../../../../sim/kernel/duration.ts";
 import { faultFields } from "../../../experiment/file/format.ts";
 import type { Fault } from "../../../experiment/model.ts";
-import type { DrawnEntry, NodeFault } from "../../run/result.ts";
+import type { DrawnEntry, NodeFault } from "./kinds.ts";
 
 /** Ends a period. Without a call, it lasts until the end of the run. */
 export type EndPeriod = (atUs: number) => void;

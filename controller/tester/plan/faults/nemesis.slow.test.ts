@@ -4,8 +4,8 @@ import { expect, test } from "vitest";
 import { createRandom } from "../../../../device/random.ts";
 import { createFaultInjector } from "../../../experiment/fault-injector.ts";
 import { faultActions } from "../../../experiment/planner/fault-actions.ts";
-import { nodeFaultKinds, survivableFaultKinds } from "../../run/result.ts";
 import { meshBench } from "../node-bench.ts";
+import { nodeFaultKinds, survivableFaultKinds } from "./kinds.ts";
 import { Nemesis } from "./nemesis.ts";
 import type { FaultChange } from "./plan.ts";
 

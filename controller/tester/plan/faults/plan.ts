@@ -1,7 +1,7 @@
 /** The faults of a test run as a sequence of changes, which the simulator and the boards carry out. */
 
 import type { BenchAction } from "../../../base/bench-action.ts";
-import type { DrawnEntry, IdleFault, NodeFault } from "../../run/result.ts";
+import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";
 
 /** What a plan can know of the running nodes, and ask of their clients. */
 export type TestRunView = {

@@ -5,8 +5,8 @@ import type { FaultInjector } from "../../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../../experiment/fault-kinds.ts";
 import { withNames } from "../../../experiment/file/target.ts";
 import { type Occurrence, planOccurrences, stepsOf } from "../../../experiment/schedule.ts";
-import type { IdleFault } from "../../run/result.ts";
 import type { TestSettings } from "../settings.ts";
+import type { IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { undoneJumpText, wordsOf } from "./words.ts";
 

@@ -1,7 +1,6 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../../device/random.ts";
-import type { NodeFaultKind } from "../../run/result.ts";
 import { predates, type TestSettings } from "../settings.ts";
 import {
   type Drawing,
@@ -12,6 +11,7 @@ import {
   type Tried,
   withRepeats,
 } from "./exploration.ts";
+import type { NodeFaultKind } from "./kinds.ts";
 import { adapterShapes, type FaultGroup, openingScenes, scenesOf } from "./scenes.ts";
 
 type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;

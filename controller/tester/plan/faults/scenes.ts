@@ -2,7 +2,7 @@
 
 import type { NoiseSettings } from "../../../base/bench-action.ts";
 import { type AdapterKind, adapterFaultName, adapterKind } from "../../../experiment/programs/adapter-kinds.ts";
-import type { NodeFaultKind } from "../../run/result.ts";
+import type { NodeFaultKind } from "./kinds.ts";
 
 /** Which nodes a fault hits. If no node reports that it leads, the nodes take turns as the leader. */
 export type Group =

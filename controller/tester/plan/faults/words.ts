@@ -4,7 +4,7 @@ import { capitalized, listed } from "../../../base/words.ts";
 import type { Fault } from "../../../experiment/model.ts";
 import { adapterKind } from "../../../experiment/programs/adapter-kinds.ts";
 import { faultSentence, healSentence } from "../../../experiment/report/fault-words.ts";
-import type { NodeFault } from "../../run/result.ts";
+import type { NodeFault } from "./kinds.ts";
 
 /** The sentences for the start and the end of a fault. */
 export function wordsOf(fault: Fault, targets: readonly string[]): Pick<NodeFault, "kind" | "text" | "endText"> {

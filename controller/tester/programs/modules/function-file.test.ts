@@ -6,7 +6,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { useTemporaryFolder } from "../../../../test/folders.fixture.ts";
 import { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { tryProgram } from "../../run/run.fixture.ts";
-import { type ProgramCommand, ProgramProcess } from "../process/supervisor.ts";
+import type { ProgramCommand } from "../command.ts";
+import { ProgramProcess } from "../process/supervisor.ts";
 import { tryInProcess, withCommand } from "./function-file.ts";
 
 const folder = useTemporaryFolder();

@@ -14,8 +14,8 @@ import {
 import type { Hosting } from "../../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
-import { OutsideWorld } from "../../plan/settings.ts";
-import type { ProgramCommand } from "../process/supervisor.ts";
+import type { ProgramCommand } from "../command.ts";
+import { OutsideWorld } from "../failures.ts";
 import { AsyncWatch } from "./async-watch.ts";
 import { CapturedOutput, type LogTarget } from "./captured-output.ts";
 import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";

@@ -2,7 +2,6 @@
 
 import { fileURLToPath } from "node:url";
 import { bundle, ownModule } from "../../../base/child/bundle.ts";
-import type { ProgramCommand } from "../process/supervisor.ts";
 import { compiledOf, type Project } from "./compile-project.ts";
 import { projectFile } from "./compiled.ts";
 
@@ -27,13 +26,4 @@ export function bundlePreload(): Promise<string> {
   const path = fileURLToPath(new URL("../../../../device/program/virtual-time/preload.cjs", import.meta.url));
   // Runs before format 8 had no launcher.
   return bundle({ entryPoints: [path], external: ["./former.cjs"], format: "cjs", banner: {} });
-}
-
-/**
- * A command's environment for virtual time, in which a function has no network. Node 20 parses the extra certificates at each
- * start, which can take longer than all the rest. The launcher restores the variable.
- */
-export function withoutCertificates({ environment, ownsOutput }: ProgramCommand): NodeJS.ProcessEnv {
-  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
-  return ownsOutput && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
 }

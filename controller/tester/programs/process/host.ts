@@ -10,13 +10,15 @@ import type { BegunTurn, Death, Host, HostStart, TurnInput } from "../../../../s
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { count } from "../../../base/words.ts";
 import type { LogFile } from "../../../bench/local/log-file.ts";
-import { EndlessTurn, type HostListener, NodeFailure, OutsideWorld } from "../../plan/settings.ts";
-import type { BypassWay } from "../../run/result.ts";
+import type { BypassWay } from "../bypass.ts";
+import type { ProgramCommand } from "../command.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld } from "../failures.ts";
+import type { HostListener } from "../host-listener.ts";
 import { parseFileCall } from "./file-call.ts";
 import { findBypasses } from "./open-resources.ts";
 import type { OutsideFiles } from "./outside-files.ts";
 import { parseMessage } from "./parse-message.ts";
-import { type ProgramCommand, ProgramProcess } from "./supervisor.ts";
+import { ProgramProcess } from "./supervisor.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
 

@@ -3,7 +3,7 @@
 import { constants, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { sep } from "node:path";
 import { orElse } from "../../../base/file-system.ts";
-import type { BypassWay } from "../../run/result.ts";
+import type { BypassWay } from "../bypass.ts";
 
 /** A line of `/proc/net/tcp` or one of its siblings. */
 type InternetSocket = { readonly ports: readonly string[]; readonly isListening: boolean; readonly inode: string };

@@ -2,9 +2,9 @@
 
 import { parseExact } from "../../../../device/node/exact-json.ts";
 import type { Message } from "../../../../device/node/message.ts";
-import { NodeFailure } from "../../plan/settings.ts";
+import type { ProgramCommand } from "../command.ts";
+import { NodeFailure } from "../failures.ts";
 import { excerpt, missingLineBreak } from "./line-break.ts";
-import type { ProgramCommand } from "./supervisor.ts";
 
 /** Parses a line of standard output. Returns an explanation if it is not a message. */
 export function parseMessage(node: string, line: string, command: ProgramCommand): Message | NodeFailure {

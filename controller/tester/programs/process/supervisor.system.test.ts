@@ -1,5 +1,5 @@
 import { expect, onTestFinished, test } from "vitest";
-import { NodeFailure } from "../../plan/settings.ts";
+import { NodeFailure } from "../failures.ts";
 import { ProgramProcess } from "./supervisor.ts";
 import type { Allowance } from "./time-limit.ts";
 

@@ -9,35 +9,14 @@ import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { residentBytes } from "../../../base/child/memory.ts";
 import { orElse } from "../../../base/file-system.ts";
 import type { LogFile } from "../../../bench/local/log-file.ts";
-import { NodeFailure, Runaway } from "../../plan/settings.ts";
+import type { ProgramCommand } from "../command.ts";
+import { NodeFailure, Runaway } from "../failures.ts";
 import { goHeadline, goReportLines, readGoReport } from "../go-report.ts";
 import { messageDescriptor } from "../modules/compiled.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./meter.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
-
-/** How to start a program. */
-export type ProgramCommand = {
-  readonly file: string;
-  readonly args: readonly string[];
-  readonly folder: string;
-  readonly environment: NodeJS.ProcessEnv;
-  /** How many processes of the bench stand between `file` and the program, counting `file`. Default: none. */
-  readonly wrappers?: number;
-  /** Where the program finds a copy of `preload`, if it cannot read Adrift's files. */
-  readonly preload?: string;
-  /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
-  readonly hasWallClock?: true;
-  /** Whether its standard output is a log, like its standard error. It then writes messages to `messageDescriptor`. */
-  readonly ownsOutput?: boolean;
-  /** Whether it is an HTTP server in virtual time. It gets no `init`, and shares its standard output with the preload. */
-  readonly isServer?: boolean;
-  /** Whether it is the built-in adapter, which answers `init` once its HTTP server listens. */
-  readonly isAdapter?: boolean;
-  /** The random name of the folder with its launcher, which appears in stack traces. */
-  readonly bundleFolder?: string;
-};
 
 /** What a process reports. */
 export type ProcessListener = {

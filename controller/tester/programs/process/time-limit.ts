@@ -1,7 +1,7 @@
 /** A limit on the time that a program takes for a piece of work. Time that the machine withholds from it does not count. */
 
 import type { BegunTurn } from "../../../../sim/nodes/node-host.ts";
-import { EndlessTurn, Runaway, silence } from "../../plan/settings.ts";
+import { EndlessTurn, Runaway, silence } from "../failures.ts";
 import type { Usage } from "./meter.ts";
 
 /** What a program spends time on: its first process computes, any of its processes does, or all of them wait. */

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { orElse, removePath } from "../../../base/file-system.ts";
-import type { ProgramCommand } from "../../programs/process/supervisor.ts";
+import type { ProgramCommand } from "../../programs/command.ts";
 import { DataDirectory } from "./data-directory.ts";
 
 /** The data directories of one run. */

@@ -6,9 +6,10 @@ import { formatDurationUs } from "../../../../sim/kernel/duration.ts";
 import { sectorBytes } from "../../../../sim/kernel/tears.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { RecordedStop } from "../../../experiment/file/schema.ts";
-import type { Bypass, DiskStop, DrawnEntry, IdleFault, NodeFault } from "../../run/result.ts";
+import type { DrawnEntry, IdleFault, NodeFault } from "../../plan/faults/kinds.ts";
+import type { Bypass } from "../../programs/bypass.ts";
 import type { Traffic } from "../traffic.ts";
-import type { NodeDirectories, StopPoint } from "./node-directory.ts";
+import type { DiskStop, NodeDirectories, StopPoint } from "./node-directory.ts";
 import { type Operation, operationText, pathText } from "./operation.ts";
 import type { Opportunity, StopChoice, StopKind } from "./stop-choice.ts";
 

@@ -35,3 +35,10 @@ export type StoppedDisk = {
   /** Whether the last operation has taken data away, or is incomplete. A program usually means to continue then. */
   readonly isMidUpdate: boolean;
 };
+
+/** A crash or a power cut of a node that has files. */
+export type DiskStop = StoppedDisk & {
+  readonly node: string;
+  readonly kind: "crash" | "power-cut";
+  readonly atUs: number;
+};

@@ -6,8 +6,8 @@ import type { Bench, Cable } from "../../../../hardware/model.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../../base/bench-action.ts";
 import { isMesh } from "../../plan/faults/cast.ts";
+import type { NodeFaultKind } from "../../plan/faults/kinds.ts";
 import type { TestSettings } from "../../plan/settings.ts";
-import type { NodeFaultKind } from "../../run/result.ts";
 import type { Noise } from "../traffic.ts";
 import type { Executor } from "./executor.ts";
 

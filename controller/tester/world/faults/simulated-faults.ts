@@ -5,11 +5,11 @@ import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { createFaultInjector } from "../../../experiment/fault-injector.ts";
 import { faultActions } from "../../../experiment/planner/fault-actions.ts";
 import { ExperimentPlan } from "../../plan/faults/experiment-plan.ts";
+import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "../../plan/faults/plan.ts";
 import { RecordedPlan } from "../../plan/faults/recorded-plan.ts";
 import { predates, type TestSettings } from "../../plan/settings.ts";
-import type { NodeFault } from "../../run/result.ts";
 import type { Executor } from "./executor.ts";
 
 /** The faults of one run. */

@@ -1,6 +1,6 @@
 /** Bytes on the simulated network are strings with one character for each byte. */
 
-import { jsonOrText } from "../../clients/http/exchange.ts";
+import { parseExact } from "../../../../device/node/exact-json.ts";
 
 /** A run's events keep this much of a text. The checksum of its packet covers the rest. */
 const shownBytesMax = 2_000;
@@ -25,4 +25,13 @@ export function payloadFields(data: string, name: string): Readonly<Record<strin
   const text = new TextDecoder().decode(bytesOf(data.slice(0, shownBytesMax)), { stream: !isWhole });
   if (/[^\P{Control}\t\r\n]|\uFFFD/u.test(text)) return { bytes: data.length };
   return isWhole ? { [name]: jsonOrText(text) } : { [name]: `${text}…`, bytes: data.length };
+}
+
+/** The value of a JSON text; otherwise the text itself. */
+export function jsonOrText(text: string): unknown {
+  try {
+    return parseExact(text);
+  } catch {
+    return text;
+  }
 }

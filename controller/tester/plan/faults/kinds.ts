@@ -1,0 +1,41 @@
+/** The kinds of faults, and how a run records them. */
+
+import type { AdapterKind } from "../../../experiment/programs/adapter-kinds.ts";
+
+/** The faults of `--nemesis all`. A correct system with majorities gives no wrong answer under any of them. */
+export const survivableFaultKinds = [
+  "partition",
+  "one-way",
+  "noise",
+  "crash",
+  "pause",
+  "power-cut",
+  "clock-jump",
+  "disk-full",
+] as const;
+
+/** The faults that `--nemesis` accepts. */
+export const nodeFaultKinds = [...survivableFaultKinds, "clock-drift", "bit-rot", "lost-flush", "lie"] as const;
+
+/** A fault of nodes or of the cables between them. */
+export type NodeFaultKind = (typeof nodeFaultKinds)[number] | AdapterKind;
+
+/** A period in which a fault was active. */
+export type NodeFault = {
+  /** A fault kind from `--nemesis` or from an experiment file. */
+  readonly kind: string;
+  /** Sentences that describe the start and the end of the fault. */
+  readonly text: string;
+  readonly endText: string;
+  readonly fromUs: number;
+  readonly toUs: number;
+};
+
+/** A fault that affected nothing. `why` ends a sentence; `line` is that of an experiment's file. */
+export type IdleFault = { readonly kind: string; readonly why: string; readonly line?: number | undefined };
+
+/** An element of a list in the experiment that repeats a run of `--nemesis`. */
+export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
+  readonly list: "faults" | "leaders" | "newKeys" | "stops";
+  readonly fields: object;
+};

@@ -1,0 +1,60 @@
+/** The command that starts a program, and the environments in which Node.js programs are simulated. */
+
+import { fileURLToPath } from "node:url";
+import { predates, type TestSettings } from "../plan/settings.ts";
+import { type NodeAddress, simulatedVariables } from "./addresses.ts";
+
+/** How to start a program. */
+export type ProgramCommand = {
+  readonly file: string;
+  readonly args: readonly string[];
+  readonly folder: string;
+  readonly environment: NodeJS.ProcessEnv;
+  /** How many processes of the bench stand between `file` and the program, counting `file`. Default: none. */
+  readonly wrappers?: number;
+  /** Where the program finds a copy of `preload`, if it cannot read Adrift's files. */
+  readonly preload?: string;
+  /** Whether it accepts `skew` in each turn: by how many ms the board's wall clock is ahead of `at`. */
+  readonly hasWallClock?: true;
+  /** Whether its standard output is a log, like its standard error. It then writes messages to `messageDescriptor`. */
+  readonly ownsOutput?: boolean;
+  /** Whether it is an HTTP server in virtual time. It gets no `init`, and shares its standard output with the preload. */
+  readonly isServer?: boolean;
+  /** Whether it is the built-in adapter, which answers `init` once its HTTP server listens. */
+  readonly isAdapter?: boolean;
+  /** The random name of the folder with its launcher, which appears in stack traces. */
+  readonly bundleFolder?: string;
+};
+
+/**
+ * A command's environment for virtual time, in which a function has no network. Node 20 parses the extra certificates at each
+ * start, which can take longer than all the rest. The launcher restores the variable.
+ */
+export function withoutCertificates({ environment, ownsOutput }: ProgramCommand): NodeJS.ProcessEnv {
+  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
+  return ownsOutput && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
+}
+
+/** Loaded into Node.js programs, so that they keep virtual time. */
+export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
+
+/** The command with an environment in which Node.js programs keep virtual time. */
+export function inVirtualTime(command: ProgramCommand, run: Pick<TestSettings, "storedFormat">): ProgramCommand {
+  const { NODE_OPTIONS: options = "" } = command.environment;
+  const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
+  const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
+  return {
+    ...command,
+    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
+  };
+}
+
+/** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */
+export function withSimulatedNetwork(
+  command: ProgramCommand,
+  node: string,
+  addresses: readonly NodeAddress[],
+): ProgramCommand {
+  const variables = simulatedVariables(node, addresses, command.isServer === true);
+  return { ...command, environment: { ...command.environment, ...variables } };
+}

@@ -1,0 +1,38 @@
+/** How a stage takes over a run, in place of its load and its faults. */
+
+import type { Random } from "../../../device/random.ts";
+import type { Flight, NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
+import type { Clients } from "../clients/clients.ts";
+import type { Load } from "../clients/load.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
+import type { TestSettings } from "../plan/settings.ts";
+import type { StageRecord } from "../plan/stage-schedule.ts";
+import type { Traffic } from "../world/traffic.ts";
+
+/** The parts of a test run that its director uses. `load` only keeps the calls. */
+export type DirectorParts = {
+  readonly world: NodeWorld;
+  readonly traffic: Traffic;
+  readonly clients: Clients;
+  readonly load: Load;
+  readonly random: Random;
+};
+
+/** What a run asks of its director. */
+export type Director = {
+  /** The faults that have begun. */
+  readonly faults: readonly NodeFault[];
+  readonly record: StageRecord;
+  /** Called when all nodes are ready. */
+  begin(): void;
+  /** Called when a node is ready again. */
+  wake(): void;
+  onReport(event: ReportEvent): void;
+  /** Decides the fate of a message between nodes. */
+  carry(flight: Flight): void;
+};
+
+/** The settings of a run. Those of a stage also create its director. */
+export type DirectedSettings = TestSettings & {
+  readonly createDirector?: (settings: TestSettings, parts: DirectorParts) => Director;
+};
