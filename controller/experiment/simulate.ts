@@ -7,7 +7,7 @@ import type { SimulatedRun } from "./run-result.ts";
 import { Session, type SimulationSettings } from "./session.ts";
 
 /** Settings of a run from its beginning to its end. */
-export type RunSettings = SimulationSettings & {
+export type SimulateOptions = SimulationSettings & {
   /** Called regularly with the virtual time and the position in the schedule; returning `false` stops the run. */
   readonly shouldContinue?: (atUs: number, scheduleUs: number) => boolean;
 };
@@ -17,7 +17,7 @@ export type RunSettings = SimulationSettings & {
  * continues after broken invariants, as these alone are not wrong answers. Finally heals the bench (or a random
  * sufficient part of it) and demands liveness. The same arguments always give an identical run.
  */
-export function simulate(experiment: Experiment, bench: Bench, settings: RunSettings): SimulatedRun {
+export function simulate(experiment: Experiment, bench: Bench, settings: SimulateOptions): SimulatedRun {
   const seconds = simulateBySeconds(experiment, bench, settings);
   for (;;) {
     const next = seconds.next();
@@ -29,7 +29,7 @@ export function simulate(experiment: Experiment, bench: Bench, settings: RunSett
 export function* simulateBySeconds(
   experiment: Experiment,
   bench: Bench,
-  { shouldContinue = () => true, ...settings }: RunSettings,
+  { shouldContinue = () => true, ...settings }: SimulateOptions,
 ): Generator<void, SimulatedRun, void> {
   const session = new Session(experiment, bench, settings, allParts);
   while (session.isRunning) {

@@ -4,7 +4,7 @@ import { painter } from "../base/paint.ts";
 import type { ConcludedRun } from "../experiment/analysis/conclude.ts";
 import type { JunitCase, JunitSuite } from "../experiment/report/junit.ts";
 import { runText } from "../experiment/report/run-text.ts";
-import type { ReportedTestRun } from "../tester/report/figures.ts";
+import type { ReportedRun } from "../tester/report/figures.ts";
 import { testText } from "../tester/report/text.ts";
 
 type Suite = Omit<JunitSuite, "seconds">;
@@ -31,7 +31,7 @@ export function experimentSuite(concluded: ConcludedRun, leftovers: readonly str
 }
 
 /** One run of own nodes, or a whole stage. */
-export function testRunSuite(testRun: ReportedTestRun, name: string, commandLine: string): Suite {
+export function testRunSuite(testRun: ReportedRun, name: string, commandLine: string): Suite {
   const { verdict, promises: cases } = testRun.judged;
   const run = testRun.runs > 1 && testRun.result.stage === undefined ? `, run ${testRun.runs}` : "";
   return { name: name + run, className: commandLine + run, verdict, cases, output: testText(testRun, layout) };

@@ -9,30 +9,30 @@ import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
-import { predates, type TestSettings } from "./plan/settings.ts";
+import { predates, type RunSettings } from "./plan/settings.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { localAddresses } from "./programs/local-ports.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import { loadProgram } from "./programs/modules/load-program.ts";
-import type { ReportedTestRun } from "./report/figures.ts";
-import type { Watcher } from "./run/driver.ts";
-import { type NodeProgram, runTest, type TestJournal, type TestTools } from "./run/execute.ts";
+import type { ReportedRun } from "./report/figures.ts";
+import type { RunWatcher } from "./run/driver.ts";
+import { executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { readLogs, restoreLogs } from "./run/node-logs.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
-import type { TestResult } from "./run/result.ts";
+import type { RecordedRun } from "./run/result.ts";
 import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
 import { smallestFailure } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
-import { measureTestRun } from "./verdict/costs.ts";
-import { judgeTestRun, type TestDemands } from "./verdict/judge.ts";
+import { measureRun } from "./verdict/costs.ts";
+import { judgeRun, type RunDemands } from "./verdict/judge.ts";
 import { withUndeliveredFailed } from "./verdict/undelivered.ts";
 
 /** What to run. */
 export type TestPlan = {
-  readonly settings: Omit<TestSettings, "seed" | "isRealTime">;
-  readonly demands: TestDemands;
+  readonly settings: Omit<RunSettings, "seed" | "isRealTime">;
+  readonly demands: RunDemands;
   readonly program: NodeProgramGiven;
   readonly firstSeed: number;
   readonly runs: number;
@@ -44,8 +44,8 @@ export type TestPlan = {
   readonly mayShrink?: boolean;
 };
 
-/** Executes one test run. */
-export type RunTest = (settings: TestSettings, tools: TestTools) => Promise<TestResult>;
+/** Executes one run. */
+export type ExecuteRun = (settings: RunSettings, tools: RunTools) => Promise<RecordedRun>;
 
 /** A program for the boards of a bench in real time. */
 export type ProgramOnBoards = {
@@ -53,7 +53,7 @@ export type ProgramOnBoards = {
   /** Why its runs are in real time, as part of a sentence. */
   readonly where: string;
   /** Starts the bench, does the work, and cleans up. */
-  use<Result>(watcher: TestWatcher, work: (run: RunTest) => Promise<Result>): Promise<Result>;
+  use<Result>(watcher: TestWatcher, work: (run: ExecuteRun) => Promise<Result>): Promise<Result>;
 };
 
 type CommandProgram = Extract<NodeProgram, { readonly kind: "command" }>;
@@ -65,17 +65,17 @@ export type NodeProgramGiven =
   | ProgramOnBoards;
 
 /** Follows the runs. */
-export type TestWatcher = Watcher & {
+export type TestWatcher = RunWatcher & {
   onRun(run: number, of: number): void;
   /** Called when the runs begin again in real time. `why` is part of a sentence. */
   onRealTime?(why: string): void;
   /** See `VariantParts.onShrinking`. */
   onShrinking?(share: number, smallest: RunSize): void;
   /** Called with each seed's run except the last. */
-  readonly onPassed?: ((testRun: ReportedTestRun) => void) | null;
-  onEnd?(finished: ReportedTestRun, logFolder: string): void;
+  readonly onPassed?: ((reported: ReportedRun) => void) | null;
+  onEnd?(finished: ReportedRun, logFolder: string): void;
   /** Called when a run on boards begins, with its outcome in case this process is killed. */
-  openJournal?(unfinished: ReportedTestRun): TestJournal | undefined;
+  openJournal?(unfinished: ReportedRun): JournalWriter | undefined;
   /** Prints a text for the user while a run goes on. */
   readonly write?: (text: string) => void;
   readonly onMessage?: MessageLog | undefined;
@@ -83,11 +83,11 @@ export type TestWatcher = Watcher & {
 };
 
 /** Executes a plan, and returns its last run. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
-export async function runTests(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedTestRun> {
+export async function executeTest(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedRun> {
   const cleanup = new CleanupProcess();
   const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   if (logFolder === undefined) cleanup.remove(folder);
-  const tools: TestTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
+  const tools: RunTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
   try {
     const finished = await runInPossibleTime(plan, watcher, tools);
     watcher.onEnd?.(finished, folder);
@@ -105,7 +105,7 @@ const withoutTurns = {
 } as const;
 
 /** Uses virtual time if the program supports it. */
-async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: TestTools): Promise<ReportedTestRun> {
+async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: RunTools): Promise<ReportedRun> {
   const { program } = plan;
   if (program.kind === "boards")
     return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
@@ -136,8 +136,8 @@ async function runInRealTime(
   command: ProgramCommand,
   why: string,
   watcher: TestWatcher,
-  tools: TestTools,
-): Promise<ReportedTestRun> {
+  tools: RunTools,
+): Promise<ReportedRun> {
   const nodes = plan.settings.bench.boards.map(({ name }) => name);
   const run = (program: Pick<CommandProgram, "command" | "bypass" | "addresses">) =>
     runHere(plan, { ...program, kind: "command", keepsTurns: false }, why, watcher, tools);
@@ -152,8 +152,8 @@ async function runFile(
   plan: TestPlan,
   file: FunctionFile,
   watcher: TestWatcher,
-  tools: TestTools,
-): Promise<ReportedTestRun> {
+  tools: RunTools,
+): Promise<ReportedRun> {
   const inProcess = (program: Program) => runHere(plan, { kind: "module", program }, null, watcher, tools);
   if (predates(8, plan.settings)) return inProcess(await loadProgram(file.path, file.name));
   const asProcesses = (command: ProgramCommand) =>
@@ -167,15 +167,15 @@ async function runHere(
   program: NodeProgram,
   realTime: string | null,
   watcher: TestWatcher,
-  tools: TestTools,
-): Promise<ReportedTestRun> {
+  tools: RunTools,
+): Promise<ReportedRun> {
   const { stage, demands } = plan;
   if (stage === undefined)
-    return runSeeds(plan, (settings, given) => runTest(settings, program, given), realTime, watcher, tools);
+    return runSeeds(plan, (settings, given) => executeRun(settings, program, given), realTime, watcher, tools);
   const { storedFormat } = plan.settings;
   const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
-  const costs = measureTestRun(result, demands.workload);
+  const costs = measureRun(result, demands.workload);
   return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
 }
 
@@ -183,11 +183,11 @@ const killed = { interrupted: true, benchFailure: "The test was killed before it
 
 async function runSeeds(
   { settings, demands, firstSeed, runs, mayShrink = false }: TestPlan,
-  runOne: RunTest,
+  runOne: ExecuteRun,
   realTime: string | null,
   watcher: TestWatcher,
-  tools: TestTools,
-): Promise<ReportedTestRun> {
+  tools: RunTools,
+): Promise<ReportedRun> {
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
   const run = async (seed: number, onMessage?: MessageLog) => {
@@ -217,7 +217,7 @@ async function runSeeds(
     const startedMs = performance.now();
     const whole = await run(seed, watcher.onMessage);
     const runMs = performance.now() - startedMs;
-    const original: VariantRun = { result: whole, judged: judgeTestRun(whole, demands) };
+    const original: VariantRun = { result: whole, judged: judgeRun(whole, demands) };
     const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
     const isRepeatable = realTime === null && !isCutShort;
     // With threads, each run may differ or not, and none is wrong for that.
@@ -228,25 +228,25 @@ async function runSeeds(
     const shrinks = mayShrink && isRepeatable && !isErratic && whole.beganAtUs !== null;
     const { result, judged, variant } = shrinks ? await shrink(original, seed, runMs) : original;
     const shrunk = variant && { variant, from: sizeOf(whole) };
-    const testRun = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
-    const measured = () => ({ ...testRun, costs: measureTestRun(result, demands.workload) });
+    const reported = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
+    const measured = () => ({ ...reported, costs: measureRun(result, demands.workload) });
     if (number === runs || judged.verdict !== "valid" || isErratic) return measured();
     watcher.onPassed?.(measured());
   }
 }
 
-function isComplete({ interrupted, benchFailure }: TestResult): boolean {
+function isComplete({ interrupted, benchFailure }: RecordedRun): boolean {
   return !interrupted && benchFailure === undefined;
 }
 
 /** @param again `null` if the run was not repeated. */
-function comparison(run: TestResult, again: TestResult | null): Pick<ReportedTestRun, "difference" | "repeats"> {
+function comparison(run: RecordedRun, again: RecordedRun | null): Pick<ReportedRun, "difference" | "repeats"> {
   if (again === null || !isComplete(again)) return { difference: null };
   const repeats = run.fingerprint === again.fingerprint;
   return { difference: repeats ? null : firstDifference(run, again), repeats };
 }
 
-function firstDifference(one: TestResult, other: TestResult): ReportedTestRun["difference"] {
+function firstDifference(one: RecordedRun, other: RecordedRun): ReportedRun["difference"] {
   for (let at = 0; ; at += 1) {
     const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
       event === undefined ? null : stringifyExact(event),
@@ -255,9 +255,9 @@ function firstDifference(one: TestResult, other: TestResult): ReportedTestRun["d
   }
 }
 
-/** A test run that has recorded nothing. */
-function withoutRecords(demands: TestDemands, seed: number, ending: Partial<TestResult>): ReportedTestRun {
-  const result: TestResult = {
+/** A run that has recorded nothing. */
+function withoutRecords(demands: RunDemands, seed: number, ending: Partial<RecordedRun>): ReportedRun {
+  const result: RecordedRun = {
     nodes: [],
     beganAtUs: null,
     calls: [],
@@ -270,7 +270,7 @@ function withoutRecords(demands: TestDemands, seed: number, ending: Partial<Test
     fingerprint: "",
     ...ending,
   };
-  const costs = measureTestRun(result, demands.workload);
-  const judged = judgeTestRun(result, demands);
+  const costs = measureRun(result, demands.workload);
+  const judged = judgeRun(result, demands);
   return { result, judged, costs, seed, runs: 1, realTime: null, difference: null };
 }

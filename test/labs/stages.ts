@@ -9,9 +9,9 @@ import { loadLearner } from "../../controller/course/script/learner.ts";
 import { translate } from "../../controller/page/labs/translate.ts";
 import type { StageCase } from "../../controller/tester/plan/stage-schedule.ts";
 import { findCommand } from "../../controller/tester/programs/find-program.ts";
-import { runTest } from "../../controller/tester/run/execute.ts";
+import { executeRun } from "../../controller/tester/run/execute.ts";
 import { stageSettings } from "../../controller/tester/stages/in-process.ts";
-import { judgeTestRun } from "../../controller/tester/verdict/judge.ts";
+import { judgeRun } from "../../controller/tester/verdict/judge.ts";
 import { root, type Source } from "../fuzz/source.ts";
 
 /** The first case that a Raft in TypeScript or Python fails; `undefined` if it passes all. */
@@ -34,8 +34,8 @@ async function failedInPython(text: string, cases: readonly StageCase[]): Promis
     const tools = { cleanup, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
     for (const each of cases) {
       const settings = stageSettings(each, false);
-      const result = await runTest(settings, { kind: "command", command, keepsTurns: true }, tools);
-      if (judgeTestRun(result, { ...settings, availability: null }).verdict === "invalid") return each;
+      const result = await executeRun(settings, { kind: "command", command, keepsTurns: true }, tools);
+      if (judgeRun(result, { ...settings, availability: null }).verdict === "invalid") return each;
     }
     return undefined;
   } finally {

@@ -10,7 +10,7 @@ import { labels } from "../../runs/schemas.ts";
 import type { StoredTestRun } from "../../runs/stored-run.ts";
 import { repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
 import { NodeFailure } from "../../tester/programs/failures.ts";
-import type { TestResult } from "../../tester/run/result.ts";
+import type { RecordedRun } from "../../tester/run/result.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 
 /** The options of `adrift replay`. */
@@ -37,7 +37,7 @@ export async function replayTestRun(
 
 function textOf(
   { record }: StoredTestRun,
-  { events, fingerprint, hasThreads }: TestResult,
+  { events, fingerprint, hasThreads }: RecordedRun,
   differences: readonly Difference[],
   isSame: boolean,
   shell: Shell,

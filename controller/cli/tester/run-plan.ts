@@ -15,11 +15,11 @@ import { repetitionOf } from "../../runs/tester/stage.ts";
 import { openTestFolder, openTestJournal, storeTestRun, type TestInputs } from "../../runs/tester/store.ts";
 import { meshBench } from "../../tester/plan/node-bench.ts";
 import { testDocument } from "../../tester/report/document.ts";
-import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { ReportedRun } from "../../tester/report/figures.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
 import { testText } from "../../tester/report/text.ts";
 import { sizeText } from "../../tester/shrink/variant.ts";
-import { runTests, type TestPlan, type TestWatcher } from "../../tester/test.ts";
+import { executeTest, type TestPlan, type TestWatcher } from "../../tester/test.ts";
 import { statusOf } from "../status.ts";
 
 /** How a plan is shown and stored. */
@@ -53,7 +53,7 @@ export async function runPlan(
     );
   };
   const addSuite =
-    junit && ((testRun: ReportedTestRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
+    junit && ((testRun: ReportedRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
   const watcher: TestWatcher = {
     onPassed: addSuite,
     openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),
@@ -77,7 +77,7 @@ export async function runPlan(
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };
   const folder = openTestFolder({ ...inputs, startedAt }, shell);
-  const finished = await runTests(plan, watcher, folder?.path).catch((error: unknown) => {
+  const finished = await executeTest(plan, watcher, folder?.path).catch((error: unknown) => {
     folder?.abandon();
     throw error;
   });

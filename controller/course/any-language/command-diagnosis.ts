@@ -6,7 +6,7 @@ import { shortened } from "../../base/words.ts";
 import type { StageCase } from "../../tester/plan/stage-schedule.ts";
 import type { ProgramFailure } from "../../tester/programs/failures.ts";
 import type { Transcript } from "../../tester/programs/process/transcript.ts";
-import type { TestResult } from "../../tester/run/result.ts";
+import type { RecordedRun } from "../../tester/run/result.ts";
 import type { Failure } from "../check.ts";
 import { chainTo, type Link, roundOf, sentenceOf } from "../diagnosis/causes.ts";
 import { causesMax, type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";
@@ -26,7 +26,7 @@ const callersMax = 2;
 const lineLengthMax = 1_000;
 
 /** Explains the failure of a run. Never changes the verdict. */
-export function diagnoseRun(failure: Failure, result: TestResult, transcript: Transcript, paths: LabPaths): Diagnosis {
+export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: Transcript, paths: LabPaths): Diagnosis {
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
     const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);

@@ -8,9 +8,9 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { StageCase } from "../../tester/plan/stage-schedule.ts";
 import type { Transcript } from "../../tester/programs/process/transcript.ts";
 import { startRecorded } from "../../tester/programs/recorded-program.ts";
-import type { ReportedTestRun } from "../../tester/report/figures.ts";
-import { TestDriver } from "../../tester/run/driver.ts";
-import { recordTestRun } from "../../tester/run/execute.ts";
+import type { ReportedRun } from "../../tester/report/figures.ts";
+import { RunDriver } from "../../tester/run/driver.ts";
+import { recordRun } from "../../tester/run/execute.ts";
 import { stageSettings } from "../../tester/stages/in-process.ts";
 import type { LabFailure } from "../grade.ts";
 import { raftLooks, violationIn } from "../labs/19-your-own-raft/raft-rules.ts";
@@ -82,7 +82,7 @@ export class CommandRecording extends WorldRecording {
 export async function traceOfRecorded(
   failure: LabFailure,
   stageCase: StageCase,
-  { result, judged }: Pick<ReportedTestRun, "result" | "judged">,
+  { result, judged }: Pick<ReportedRun, "result" | "judged">,
   transcript: Transcript,
 ): Promise<Trace> {
   const history = historyOf(transcript, result);
@@ -96,7 +96,7 @@ export async function traceOfRecorded(
   witness.violation = violationIn({ ...judged, result });
   const settings = { ...stageSettings(stageCase, false), lacksWallClock: true, witness };
   const watcher = { onProgress: () => undefined, isInterrupted: () => false };
-  await recordTestRun(new TestDriver(settings, startRecorded(transcript.turns), watcher, null));
+  await recordRun(new RunDriver(settings, startRecorded(transcript.turns), watcher, null));
   return { ...witness.endWith(failure, history), processes: "virtual time" };
 }
 

@@ -7,10 +7,10 @@ import type { ProgramCommand } from "../../tester/programs/command.ts";
 import { findCommand } from "../../tester/programs/find-program.ts";
 import { BuildFailure } from "../../tester/programs/go-build.ts";
 import { Transcript } from "../../tester/programs/process/transcript.ts";
-import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { ReportedRun } from "../../tester/report/figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
-import { runTests } from "../../tester/test.ts";
+import { executeTest } from "../../tester/test.ts";
 import type { LabFailure } from "../grade.ts";
 import { type Hint, hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";
@@ -19,7 +19,7 @@ import { violationIn } from "../labs/19-your-own-raft/raft-rules.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Mistake } from "../script/learner.ts";
 import { type Follower, failureIn, gradeStages, progressAfter, type Result, type Session } from "../session.ts";
-import type { RecordedRun } from "../terminal/terminal-run.ts";
+import type { TracedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
 import { CommandRecording, traceOfRecorded, traceOfStart } from "./command-recording.ts";
@@ -40,7 +40,7 @@ const caseSchema = z.object({
 });
 
 /** The runs behind the failures of programs with threads, which may never fail in this way again. */
-const recordedRuns = new WeakMap<LabFailure, { readonly testRun: ReportedTestRun; readonly transcript: Transcript }>();
+const recordedRuns = new WeakMap<LabFailure, { readonly testRun: ReportedRun; readonly transcript: Transcript }>();
 
 /** The session of a learner whose program is a command. */
 export class CommandSession implements Session {
@@ -106,7 +106,7 @@ export async function gradeCommand(
   check: CheckName,
   cases: Cases,
   follower: Follower,
-): Promise<{ readonly result: Result; readonly testRun: ReportedTestRun; readonly transcript: Transcript }> {
+): Promise<{ readonly result: Result; readonly testRun: ReportedRun; readonly transcript: Transcript }> {
   const { firstSeed, runs, earlier } = cases;
   const stage = stageOf(check);
   const calmCase = { stage, seed: firstSeed, nodeCount: 3, schedule: "none" };
@@ -125,7 +125,7 @@ export async function gradeCommand(
     stage: { name: stage, nodes: undefined, schedule: undefined, ...cases, onTranscript },
   } as const;
   let inRealTime = "";
-  const testRun = await runTests(plan, {
+  const testRun = await executeTest(plan, {
     onRealTime: (why) => {
       inRealTime = `, in real time because ${why}`;
     },
@@ -154,7 +154,7 @@ export async function recordCommand(
   findLabCommand: () => LabCommand,
   shown: LabFailure,
   follower: Follower,
-): Promise<RecordedRun> {
+): Promise<TracedRun> {
   const stageCase = caseSchema.parse(shown.again);
   const recorded = recordedRuns.get(shown);
   if (recorded !== undefined)
@@ -177,7 +177,7 @@ export async function recordCommand(
   return { failure, trace: { ...trace, processes: testRun.realTime === null ? "virtual time" : "real time" } };
 }
 
-function resultOf(check: CheckName, testRun: ReportedTestRun, transcript: Transcript, paths: LabPaths): Result {
+function resultOf(check: CheckName, testRun: ReportedRun, transcript: Transcript, paths: LabPaths): Result {
   const { result, judged, runs, difference } = testRun;
   if (difference !== null && result.failure === null && result.hasThreads !== true) return unrepeatable(difference);
   const stageCase = result.stage?.stageCase;
@@ -192,7 +192,7 @@ function resultOf(check: CheckName, testRun: ReportedTestRun, transcript: Transc
 }
 
 /** What limits a stage's result. Other programs with turns must repeat, so that goes without saying. */
-function remarksOn({ result, realTime, repeats }: ReportedTestRun): readonly string[] {
+function remarksOn({ result, realTime, repeats }: ReportedRun): readonly string[] {
   // Only the library for Go gives a reason that names a line to change.
   if (realTime !== null) return [/\.go:\d/.test(realTime) ? `in real time, because ${realTime}` : "in real time"];
   if (result.hasThreads !== true) return [];
@@ -202,7 +202,7 @@ function remarksOn({ result, realTime, repeats }: ReportedTestRun): readonly str
   ];
 }
 
-function unrepeatable({ first, second }: NonNullable<ReportedTestRun["difference"]>): Mistake {
+function unrepeatable({ first, second }: NonNullable<ReportedRun["difference"]>): Mistake {
   return {
     problem:
       "Two runs with the same seed differ, so a failure could not be repeated. Does the program use a clock, randomness " +

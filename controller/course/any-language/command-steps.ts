@@ -5,7 +5,7 @@ import type { Message } from "../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import type { Transcript } from "../../tester/programs/process/transcript.ts";
-import type { TestResult } from "../../tester/run/result.ts";
+import type { RecordedRun } from "../../tester/run/result.ts";
 import type { NodeStep } from "../diagnosis/journal.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
 
@@ -18,7 +18,7 @@ export type CommandHistory = { readonly steps: readonly CommandStep[]; readonly 
 /** The steps up to the failure: the bench notices that only after other nodes have had further turns. */
 export function historyOf(
   { entries }: Transcript,
-  { nodes, failure, isFlooded, isVirtualTime }: TestResult,
+  { nodes, failure, isFlooded, isVirtualTime }: RecordedRun,
 ): CommandHistory {
   const steps: CommandStep[] = [];
   const latest = new Map<string, CommandStep>();

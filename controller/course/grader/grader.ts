@@ -6,7 +6,7 @@ import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { memoryKibIn } from "../../base/child/memory.ts";
 import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
 import { NodeFailure } from "../../tester/programs/failures.ts";
-import { ProgramProcess } from "../../tester/programs/process/supervisor.ts";
+import { Supervisor } from "../../tester/programs/process/supervisor.ts";
 import { checkEveryMs } from "../../tester/programs/process/time-limit.ts";
 import type { SeedsResult } from "../grade.ts";
 import { limits, type View } from "../judge/confinement.ts";
@@ -50,7 +50,7 @@ class Timeout extends NodeFailure {}
 /** Grades one lab at a time. After a lab that exceeds a limit, the next gets a new process. */
 export class Grader {
   readonly #cleanup: CleanupProcess;
-  #process: ProgramProcess | null = null;
+  #process: Supervisor | null = null;
   #checksPassed = 0;
   #finish: (result: LabResult) => void = () => undefined;
 
@@ -96,11 +96,11 @@ export class Grader {
     return wasDiskFull ? { cause: fullDisk } : result;
   }
 
-  #start(): ProgramProcess {
+  #start(): Supervisor {
     // Faults of the machine are recognized by their messages in English.
     const environment = { ...process.env, LC_ALL: undefined, LC_MESSAGES: "C" };
     const command = { file: process.execPath, args, folder: ".", environment };
-    return new ProgramProcess("The grader", command, { follow: () => undefined }, this.#cleanup, {
+    return new Supervisor("The grader", command, { follow: () => undefined }, this.#cleanup, {
       onLine: (line) => this.#receive(JSON.parse(line)),
       onFailure: (failure) => {
         const text = [failure.message, ...failure.lastErrors].join(" ");

@@ -8,10 +8,10 @@ import type { Trace } from "../trace/trace.ts";
 export const terminalRunFile = "terminal-run.json";
 
 /** The run of a program in any language. `trace` is `null` if the failure did not repeat. */
-export type RecordedRun = { readonly failure: LabFailure; readonly trace: Trace | null };
+export type TracedRun = { readonly failure: LabFailure; readonly trace: Trace | null };
 
 /** A recorded run, or compiled TypeScript, which the page runs itself. */
-export type TerminalRun = (RecordedRun | { readonly failure: LabFailure; readonly bundle: Bundle }) & {
+export type TerminalRun = (TracedRun | { readonly failure: LabFailure; readonly bundle: Bundle }) & {
   /** The name of the lab folder. */
   readonly lab: string;
   /** The learner's files, named as in places such as `raft.py:12`. */

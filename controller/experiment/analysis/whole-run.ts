@@ -4,7 +4,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import type { Experiment } from "../model.ts";
 import type { RunEvent, RunResult, SimulatedRun } from "../run-result.ts";
 import { services } from "../services/services.ts";
-import { type RunSettings, simulate } from "../simulate.ts";
+import { type SimulateOptions, simulate } from "../simulate.ts";
 import { Chronicler } from "./chronicler.ts";
 import { type ConcludedRun, concludeRun } from "./conclude.ts";
 
@@ -12,7 +12,7 @@ import { type ConcludedRun, concludeRun } from "./conclude.ts";
 export function simulateAndConclude(
   experiment: Experiment,
   bench: Bench,
-  settings: Omit<RunSettings, "onEvent">,
+  settings: Omit<SimulateOptions, "onEvent">,
 ): ConcludedRun<SimulatedRun> {
   const chronicler = new Chronicler(bench, services);
   const run = simulate(experiment, bench, { ...settings, onEvent: (event) => chronicler.add(event) });

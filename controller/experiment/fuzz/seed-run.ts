@@ -15,10 +15,10 @@ import { checkerOf } from "../services/check-history.ts";
 import { serviceOf } from "../services/service.ts";
 import { services } from "../services/services.ts";
 import type { Conditions, SimulationSettings } from "../session.ts";
-import { type RunSettings, simulate } from "../simulate.ts";
+import { type SimulateOptions, simulate } from "../simulate.ts";
 import { drawScenario, type Scenario } from "./scenario.ts";
 
-export type SeedOptions = Pick<RunSettings, "laws" | "onEvent" | "shouldContinue"> & {
+export type SeedOptions = Pick<SimulateOptions, "laws" | "onEvent" | "shouldContinue"> & {
   /** The numbers (from 1) of the faults to apply; all by default. */
   readonly onlyFaults?: readonly number[];
   /** Default: push. */

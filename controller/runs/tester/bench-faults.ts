@@ -4,13 +4,13 @@ import { type Bench, trunksOf } from "../../../hardware/bench.ts";
 import type { Fault, Target } from "../../experiment/model.ts";
 import { directBench } from "../../tester/boards/network.ts";
 import type { NodeFaultKind } from "../../tester/plan/faults/kinds.ts";
-import type { TestSettings } from "../../tester/plan/settings.ts";
+import type { RunSettings } from "../../tester/plan/settings.ts";
 
 /** The faults, and the bench on which they are planned. */
 export type BenchFaults = { readonly bench: Bench; readonly faults: readonly { readonly fault: Fault }[] };
 
 /** The faults of the experiment and of `--nemesis`, except those that agents carry out. */
-export function faultsOfBench(settings: Omit<TestSettings, "isRealTime" | "seed">, wired: Bench): BenchFaults {
+export function faultsOfBench(settings: Omit<RunSettings, "isRealTime" | "seed">, wired: Bench): BenchFaults {
   const bench = settings.network === undefined ? wired : directBench(wired);
   const drawn = settings.hasAllFaults === true ? (["pause"] as const) : settings.faults;
   const byAgents = settings.recorded ? ["split", "power-cut", ...(settings.recorded.allFaults ? ["one-way"] : [])] : [];

@@ -11,7 +11,7 @@ import type { Shell } from "../../base/shell.ts";
 import { recordedOptions } from "../../experiment/file/schema.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import type { DrawnEntry } from "../../tester/plan/faults/kinds.ts";
-import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { ReportedRun } from "../../tester/report/figures.ts";
 import type { TestPlan } from "../../tester/test.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
 import type { TestOptions } from "./test-options.ts";
@@ -19,7 +19,7 @@ import type { TestOptions } from "./test-options.ts";
 type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
 
 /** Returns the command that runs the experiment; `null` if there is none. */
-export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedTestRun, test: Test): string | null {
+export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedRun, test: Test): string | null {
   const { judged, result, realTime } = testRun;
   const isOfModel = test.options.model !== undefined && realTime === null;
   if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
@@ -40,7 +40,7 @@ export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedTe
   }
 }
 
-function experimentText(testRun: ReportedTestRun, { settings, words, options }: Test, folder: string): string {
+function experimentText(testRun: ReportedRun, { settings, words, options }: Test, folder: string): string {
   const { result, seed, shrunk } = testRun;
   const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
   const kind = model === undefined ? options.workload : undefined;

@@ -18,9 +18,9 @@ import { workloads } from "../../tester/plan/workloads/index.ts";
 import { scriptedWorkload } from "../../tester/plan/workloads/own-model.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, isModule } from "../../tester/programs/find-program.ts";
-import type { TestResult } from "../../tester/run/result.ts";
+import type { RecordedRun } from "../../tester/run/result.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
-import { runTests, type TestPlan } from "../../tester/test.ts";
+import { executeTest, type TestPlan } from "../../tester/test.ts";
 import { isOfSocket } from "../../tester/verdict/socket-traffic.ts";
 import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
 import { Comparison, type Difference } from "../comparison.ts";
@@ -34,7 +34,7 @@ import type { TestOptions } from "./test-options.ts";
 
 /** A repeated test run. `isSame` is `null` if it was interrupted. */
 export type RepeatedTestRun = {
-  readonly result: TestResult;
+  readonly result: RecordedRun;
   readonly differences: readonly Difference[];
   readonly isSame: boolean | null;
 };
@@ -51,7 +51,7 @@ export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promi
   };
   const plan = planOfStored(shell, testRun);
   const settings = { ...plan.settings, storedFormat: testRun.record.format };
-  const { result: repeated } = await runTests({ ...plan, settings }, watcher);
+  const { result: repeated } = await executeTest({ ...plan, settings }, watcher);
   const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
   const differences = result.interrupted ? [] : compare(testRun, result);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
@@ -125,7 +125,7 @@ function requireRepeatable({ record, path }: StoredTestRun): void {
  * Before format 8, a node's failure was stored with its stack trace, which names lines of that release. So only the node
  * and the time of a failure can be compared.
  */
-function withStoredErrors(result: TestResult, testRun: StoredTestRun): TestResult {
+function withStoredErrors(result: RecordedRun, testRun: StoredTestRun): RecordedRun {
   const storedEvents = parseLines<NodeEvent>(testRun, "events");
   const events = result.events.map((event, at) => {
     const stored = storedEvents[at];
@@ -134,7 +134,7 @@ function withStoredErrors(result: TestResult, testRun: StoredTestRun): TestResul
   return { ...result, events, fingerprint: fingerprintOf(events) };
 }
 
-function compare({ events }: StoredTestRun, result: TestResult): readonly Difference[] {
+function compare({ events }: StoredTestRun, result: RecordedRun): readonly Difference[] {
   const comparison = new Comparison(runFiles.events, events);
   for (const event of result.events) comparison.add(stringifyExact(event));
   return comparison.finish();

@@ -5,7 +5,7 @@ import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";
 import { benchOfNodes } from "../../tester/plan/find-bench.ts";
-import type { Latency, TestSettings } from "../../tester/plan/settings.ts";
+import type { Latency, RunSettings } from "../../tester/plan/settings.ts";
 import type { Workload, WorkloadSettings } from "../../tester/plan/workloads/workload.ts";
 import type { TestOptions } from "./test-options.ts";
 
@@ -15,7 +15,7 @@ export function settingsOf(
   options: TestOptions,
   benchFile: TextFile | null,
   nodes = nodesOf(options),
-): Omit<TestSettings, "seed" | "isRealTime"> {
+): Omit<RunSettings, "seed" | "isRealTime"> {
   const bench = benchOfNodes(benchFile, nodes);
   const durationUs = Math.round(options.timeLimit * 1_000_000);
   const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
@@ -36,7 +36,7 @@ export function settingsOf(
   };
 }
 
-function networkOf(options: TestOptions, { http }: Workload): TestSettings["network"] {
+function networkOf(options: TestOptions, { http }: Workload): RunSettings["network"] {
   const { network, memoryLimit, startLimit, allowLostWrites } = options;
   if (network === true) return { memoryMib: memoryLimit, startSeconds: startLimit, allowsLostWrites: allowLostWrites };
   if ((memoryLimit ?? startLimit ?? allowLostWrites) === undefined) return undefined;

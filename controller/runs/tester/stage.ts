@@ -5,7 +5,7 @@ import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { meshBench } from "../../tester/plan/node-bench.ts";
-import type { TestResult } from "../../tester/run/result.ts";
+import type { RecordedRun } from "../../tester/run/result.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import type { TestOptions } from "./test-options.ts";
 
@@ -22,7 +22,7 @@ export function stagePlanOf(options: TestOptions, { boards }: Bench): StagePlan 
 }
 
 /** For a run of a stage: the options with which `adrift replay` repeats it, and the command for users. */
-export function repetitionOf({ stage, nodes }: TestResult, words: readonly string[], given: Partial<TestOptions>) {
+export function repetitionOf({ stage, nodes }: RecordedRun, words: readonly string[], given: Partial<TestOptions>) {
   if (stage === undefined) return null;
   const { stage: name, schedule, seed, nodeCount } = stage.stageCase;
   const isNamed = meshBench(nodeCount).boards.some((board, place) => board.name !== nodes[place]);

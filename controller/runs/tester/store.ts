@@ -6,9 +6,9 @@ import type { Shell } from "../../base/shell.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { registerHistory } from "../../tester/plan/workloads/registers.ts";
 import { testDocument } from "../../tester/report/document.ts";
-import type { ReportedTestRun } from "../../tester/report/figures.ts";
+import type { ReportedRun } from "../../tester/report/figures.ts";
 import { renderTestReport } from "../../tester/report/html.ts";
-import type { TestJournal } from "../../tester/run/execute.ts";
+import type { JournalWriter } from "../../tester/run/execute.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
 import type { TestRunRecord } from "../schemas.ts";
 import { finishFolder, openFolder, originOf } from "../store.ts";
@@ -30,14 +30,14 @@ export function openTestFolder({ name, startedAt, experiment, bench }: TestInput
 }
 
 /** Starts the journal of a run. If that fails, `storeTestRun` reports the error at the end, provided that it persists. */
-export function openTestJournal(folder: RunFolder | null, testRun: ReportedTestRun, inputs: TestInputs, shell: Shell) {
+export function openTestJournal(folder: RunFolder | null, testRun: ReportedRun, inputs: TestInputs, shell: Shell) {
   const [record, verdict] = [recordOf(testRun, inputs, shell), testDocument(testRun)];
   const journal = orElse(() => folder?.openJournal({ record, verdict }), undefined);
   return journal && testJournal(journal, inputs.workload, verdict);
 }
 
 /** The stored history includes the open calls, since a checker would reject the read of a value whose write is missing. */
-export function testJournal(journal: RunJournal, workload: string, verdict: object): TestJournal {
+export function testJournal(journal: RunJournal, workload: string, verdict: object): JournalWriter {
   const endOf = (call: Call) => call.completedAtUs ?? call.gaveUpAtUs ?? Number.POSITIVE_INFINITY;
   let storedUs = 0;
   return ({ calls, events, faults }, untilUs) => {
@@ -60,7 +60,7 @@ export function testJournal(journal: RunJournal, workload: string, verdict: obje
 /** Stores a test run that has ended, as `finishFolder` does. */
 export function storeTestRun(
   folder: RunFolder,
-  finished: ReportedTestRun,
+  finished: ReportedRun,
   inputs: TestInputs,
   shell: Shell,
 ): string | null {
@@ -77,7 +77,7 @@ export function storeTestRun(
   });
 }
 
-function recordOf({ result, seed, realTime }: ReportedTestRun, inputs: TestInputs, shell: Shell): TestRunRecord {
+function recordOf({ result, seed, realTime }: ReportedRun, inputs: TestInputs, shell: Shell): TestRunRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
     format: 9,

@@ -42,7 +42,7 @@ const answerUsMax = 20_000_000;
 const retryUs = 200_000;
 const settleUsMax = 10_000_000;
 
-/** The adapters' faults in one test run. */
+/** The adapters' faults in one run. */
 export class AdapterFaults {
   readonly #parts: AdapterFaultParts;
   readonly #offers = new Map<string, readonly string[]>();

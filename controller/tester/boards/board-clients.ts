@@ -1,5 +1,5 @@
 /**
- * The clients and services of a test run on boards. They run on the controller, so one clock times their calls. While a node of a
+ * The clients and services of a run on boards. They run on the controller, so one clock times their calls. While a node of a
  * rack is cut off, a client on its board sends requests that were drawn in advance.
  */
 
@@ -11,7 +11,7 @@ import { Clients, readAnswer } from "../clients/clients.ts";
 import type { BoardConditions } from "../clients/final-requests.ts";
 import { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { Requests } from "../plan/workloads/workload.ts";
 import { unknownReceiver } from "../programs/failures.ts";
 import { Liars } from "../world/liars.ts";
@@ -19,7 +19,7 @@ import type { OwnCall } from "./protocol.ts";
 import type { Recording } from "./recording.ts";
 import type { RemoteNode } from "./remote-node.ts";
 
-/** What the clients need of their test run. */
+/** What the clients need of their run. */
 export type BoardClientParts = {
   readonly nodes: readonly RemoteNode[];
   readonly recording: Recording;
@@ -35,12 +35,12 @@ const stockSize = 12;
 /** Workloads move on to other keys, so a stock is replaced after this many calls. */
 const callsPerStock = 60;
 
-/** The load of one test run. Its caller advances `queue` to the present before every other call. */
+/** The load of one run. Its caller advances `queue` to the present before every other call. */
 export class BoardClients {
   readonly queue = new EventQueue();
   readonly load: Load;
   readonly clients: Clients;
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #parts: BoardClientParts;
   readonly #requests: Requests;
   readonly #services: ReadonlyMap<string, NodeService>;
@@ -49,7 +49,7 @@ export class BoardClients {
   readonly #stockedAt = new Map<string, number>();
   #messages = 0;
 
-  constructor(settings: TestSettings, parts: BoardClientParts) {
+  constructor(settings: RunSettings, parts: BoardClientParts) {
     const { workload, workloadSettings, seed } = settings;
     const random = createRandom(seed);
     const { queue } = this;

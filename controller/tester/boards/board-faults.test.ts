@@ -58,7 +58,7 @@ test.each([
   ["a link", [cut, { kind: "heal", cable: "pi-1" }], /no link within 120 s/],
   ["a boot", [{ kind: "start", board: "pi-1" }], /no route/],
 ] as const)(
-  "given %s that takes 200 s, then a test run waits for it only with ADRIFT_PATIENCE",
+  "given %s that takes 200 s, then a run waits for it only with ADRIFT_PATIENCE",
   async (_, actions, error) => {
     await expect(performOnSlowRack(actions)).rejects.toThrow(error);
     vi.stubEnv("ADRIFT_PATIENCE", "2");
@@ -72,7 +72,7 @@ const onWifi: Bypasses = {
   confirm: () => Promise.resolve("pi-1 is still connected."),
 };
 
-test("given Wi-Fi before a cut or during it, then the test run ends with the reason", async () => {
+test("given Wi-Fi before a cut or during it, then the run ends with the reason", async () => {
   await expect(performOnSlowRack([cut], onWifi)).rejects.toThrow("pi-1 has Wi-Fi.");
   const later = { ...onWifi, predict: () => Promise.resolve([]) };
   await expect(performOnSlowRack([cut, { kind: "heal", cable: "pi-1" }], later)).rejects.toThrow("still connected");

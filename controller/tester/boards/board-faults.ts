@@ -15,7 +15,7 @@ import { ExperimentPlan } from "../plan/faults/experiment-plan.ts";
 import { drawnKinds, Nemesis } from "../plan/faults/nemesis.ts";
 import type { FaultChange, FaultPlan } from "../plan/faults/plan.ts";
 import { RecordedPlan } from "../plan/faults/recorded-plan.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { AdapterFaults } from "./adapter-faults.ts";
 import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";
@@ -28,7 +28,7 @@ import { completed, type Waiting } from "./waiting.ts";
 export type BoardFaultParts = Waiting & {
   readonly bench: ExperimentBench;
   readonly nodes: readonly RemoteNode[];
-  readonly settings: TestSettings;
+  readonly settings: RunSettings;
   readonly recording: Recording;
   /** Called with a sentence when a fault begins or ends. */
   notify(sentence: string): void;
@@ -39,7 +39,7 @@ const observationLagUs = 3_000_000;
 const handOverUsMax = 30_000_000;
 const relaunchEveryUs = 1_000_000;
 
-/** The faults of one test run. */
+/** The faults of one run. */
 export class BoardFaults {
   /** `begin` replaces it by one that knows the adapters' faults. */
   plan: FaultPlan;

@@ -1,4 +1,4 @@
-/** A test run of a learner's nodes on the boards of a bench: in real time, with real cuts. */
+/** A run of a learner's nodes on the boards of a bench: in real time, with real cuts. */
 
 import { BenchFailure, type ExperimentBench, type Sites } from "../../base/bench.ts";
 import { patient } from "../../base/patience.ts";
@@ -9,11 +9,11 @@ import { flightEvents } from "../../experiment/analysis/flight-events.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { NodeFailure } from "../programs/failures.ts";
-import type { TestJournal, TestTools } from "../run/execute.ts";
+import type { JournalWriter, RunTools } from "../run/execute.ts";
 import { watchMachine } from "../run/machine-watch.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { planNodeNetwork } from "./network.ts";
@@ -39,8 +39,8 @@ export type Boards = {
 const reportUsMax = 3_000_000;
 const adapterEndUsMax = 60_000_000;
 
-/** Executes a test run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
-export async function runOnBoards(settings: TestSettings, boards: Boards, tools: TestTools): Promise<TestResult> {
+/** Executes a run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
+export async function runOnBoards(settings: RunSettings, boards: Boards, tools: RunTools): Promise<RecordedRun> {
   const { kind, bench, pulledByHand } = boards.bench;
   const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
   // Raft's boards only report on cables here. Where those follow every command at once, the servers get their processor time.
@@ -63,9 +63,9 @@ async function underVoltagesSince(zeroUs: number, rack: ExperimentBench): Promis
 }
 
 class BoardRun {
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #boards: Boards;
-  readonly #tools: TestTools;
+  readonly #tools: RunTools;
   readonly #cluster: RemoteCluster;
   readonly #records: RecordHandler;
   readonly #recording: Recording;
@@ -84,7 +84,7 @@ class BoardRun {
   /** The last time at which a node was not connected. */
   #disturbedUs = 0;
   #lagUs = 0;
-  #journal: TestJournal | undefined;
+  #journal: JournalWriter | undefined;
   /** All calls that began before this time are known. It stops before the final requests, which count only as a whole. */
   #knownUs = 0;
   #unendedFaults: readonly string[] = [];
@@ -93,9 +93,9 @@ class BoardRun {
   #wake: NodeJS.Timeout | undefined;
 
   constructor(
-    settings: TestSettings,
+    settings: RunSettings,
     boards: Boards,
-    tools: TestTools,
+    tools: RunTools,
     networkOf: (board: string) => NetworkSetup | null,
   ) {
     const { bench, sites, notify } = boards;
@@ -142,9 +142,9 @@ class BoardRun {
     });
   }
 
-  async run(): Promise<TestResult> {
+  async run(): Promise<RecordedRun> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
-    // Boards have clocks of their own, so this test run's time cannot skip a stall.
+    // Boards have clocks of their own, so this run's time cannot skip a stall.
     const machine = watchMachine(this.#waiting.nowUs);
     this.#stalls = machine.watch.stalls;
     try {
@@ -224,7 +224,7 @@ class BoardRun {
     await this.#cluster.awaitLastRecords();
   }
 
-  #result(interrupted: boolean): TestResult {
+  #result(interrupted: boolean): RecordedRun {
     const [error, stalls] = [this.#error, this.#stalls];
     const { log, plan } = this.#faults;
     if (error !== null && !(error instanceof NodeFailure || error instanceof UserError)) throw error;

@@ -1,4 +1,4 @@
-/** The faults of a test run on boards as they really were: agents report afterwards which nodes a fault has spared. */
+/** The faults of a run on boards as they really were: agents report afterwards which nodes a fault has spared. */
 
 import { listed } from "../../base/words.ts";
 import type { IdleFault, NodeFault } from "../plan/faults/kinds.ts";
@@ -7,7 +7,7 @@ import type { FaultChange } from "../plan/faults/plan.ts";
 /** A fault, and the nodes that it has not spared so far. `toUs` is infinite while it lasts. For `offUs`, see `noteOff`. */
 type Entry = Pick<IdleFault, "line"> & { fault: NodeFault; readonly hit: Set<string>; offUs?: number };
 
-/** The faults of one test run. */
+/** The faults of one run. */
 export class FaultLog {
   readonly idle: IdleFault[] = [];
   readonly #nowUs: () => number;

@@ -49,7 +49,7 @@ export const directActions: Planner = (wish, bench) => {
   return faultActions(cutsOneWay ? wish : pairwise(wish, bench), bench);
 };
 
-/** Returns the settings of each board's agent, for one test run. @throws {BenchFailure} if a board's name has no address */
+/** Returns the settings of each board's agent, for one run. @throws {BenchFailure} if a board's name has no address */
 export async function planNodeNetwork(
   kind: RealKind,
   bench: Bench,

@@ -1,6 +1,6 @@
 /**
  * What the controller and the agents that run a learner's program send each other.
- * All times are microseconds on the controller's clock, since the start of the test run.
+ * All times are microseconds on the controller's clock, since the start of the run.
  */
 
 import type { Body, Message } from "../../../device/node/message.ts";
@@ -52,13 +52,13 @@ export type AgentSetup = CommonSetup & {
   readonly network: NetworkSetup | null;
 };
 
-/** The network among the nodes of one test run, as one board reaches it. */
+/** The network among the nodes of one run, as one board reaches it. */
 export type NetworkSetup = NetworkLimits & (Tunnels | Loopback);
 
 /** Each node has an address of its own, and its packets pass the cables. */
 export type Tunnels = {
   readonly kind: "tunnels";
-  /** Separates it from those of other test runs. */
+  /** Separates it from those of other runs. */
   readonly id: number;
   readonly nodes: readonly { readonly name: string; readonly address: string; readonly boardAddress: string }[];
 };

@@ -1,4 +1,4 @@
-/** Passes the records of the boards' agents to the parts of a test run, and tracks each program's state and log. */
+/** Passes the records of the boards' agents to the parts of a run, and tracks each program's state and log. */
 
 import { appendFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,7 +7,7 @@ import { BenchFailure } from "../../base/bench.ts";
 import { shortened } from "../../base/words.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure } from "../programs/failures.ts";
-import type { TestTools } from "../run/execute.ts";
+import type { RunTools } from "../run/execute.ts";
 import type { LogLine } from "../run/result.ts";
 import { StartUps } from "../world/faults/start-ups.ts";
 import type { BoardClients } from "./board-clients.ts";
@@ -25,12 +25,12 @@ export type RecordHandlerParts = {
   readonly recording: Recording;
   readonly clients: BoardClients;
   readonly faults: BoardFaults;
-  readonly tools: Pick<TestTools, "logFolder" | "onErrorLine">;
+  readonly tools: Pick<RunTools, "logFolder" | "onErrorLine">;
   /** Called when a connection that carries the nodes' messages goes up or down. */
   onDisturbance(): void;
 };
 
-/** The record handler of one test run. */
+/** The record handler of one run. */
 export class RecordHandler {
   readonly startUps = new StartUps();
   readonly logLines: LogLine[] = [];

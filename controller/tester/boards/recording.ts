@@ -1,4 +1,4 @@
-/** Joins what the controller and the agents have recorded to the events of one test run. */
+/** Joins what the controller and the agents have recorded to the events of one run. */
 
 import type { Message } from "../../../device/node/message.ts";
 import { MalformedReport, ReportReader } from "../../../device/node/raft-reports.ts";

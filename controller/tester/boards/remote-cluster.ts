@@ -1,4 +1,4 @@
-/** Launches the agents on all boards of a test run, waits for their connections, and ends them. */
+/** Launches the agents on all boards of a run, waits for their connections, and ends them. */
 
 import { randomBytes, randomInt } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -9,13 +9,13 @@ import { listed } from "../../base/words.ts";
 import { returnWithinUs } from "../../bench/bench-driver.ts";
 import { realTime, waitUntil } from "../../bench/time.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { sitecustomize } from "../programs/python.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
 import type { Waiting } from "./waiting.ts";
 
-/** What the cluster needs of its test run. */
+/** What the cluster needs of its run. */
 export type RemoteClusterParts = Waiting &
   RemoteParts & {
     readonly bench: ExperimentBench;
@@ -31,13 +31,13 @@ const connectUsMax = 30_000_000;
 /** How long boards may take to send their records after an early end. A link negotiates for up to 5 s. */
 const collectUsMax = 10_000_000;
 
-/** The nodes of one test run, one on each board. */
+/** The nodes of one run, one on each board. */
 export class RemoteCluster {
   readonly names: readonly string[];
   readonly nodes: readonly RemoteNode[];
   readonly #parts: RemoteClusterParts;
 
-  constructor(settings: TestSettings, parts: RemoteClusterParts) {
+  constructor(settings: RunSettings, parts: RemoteClusterParts) {
     const { workload, workloadSettings, scheduled } = settings;
     const { bench, sites, program, networkOf, nowUs, onRecord, onLoss } = parts;
     this.#parts = parts;

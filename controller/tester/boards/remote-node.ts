@@ -4,7 +4,7 @@ import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import { RemoteAgent, type RemoteAgentParts } from "../../bench/agents/remote-agent.ts";
 import type { ActionOrder, AgentGreeting, AgentSetup, BoardRecord, Handover, Order } from "./protocol.ts";
 
-/** What the nodes of a test run share. */
+/** What the nodes of a run share. */
 export type RemoteParts = Pick<RemoteAgentParts, "sites" | "nowUs" | "onLoss"> & {
   onRecord(board: string, record: BoardRecord): void;
 };

@@ -10,7 +10,7 @@ export class ScheduleClock {
   readonly #waiting: Waiting;
   /** The schedule's time when the clock last stopped. */
   #stoppedAtUs = 0;
-  /** The test run's time when the clock started again; `null` while it stands still. */
+  /** The run's time when the clock started again; `null` while it stands still. */
   #runsSinceUs: number | null = null;
 
   constructor(waiting: Waiting) {

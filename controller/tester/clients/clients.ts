@@ -1,4 +1,4 @@
-/** The clients of a test run: they send requests to nodes, and validate the format of the answers. */
+/** The clients of a run: they send requests to nodes, and validate the format of the answers. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { type Body, errorCodes, isDefinite, type Message } from "../../../device/node/message.ts";

@@ -1,4 +1,4 @@
-/** What the end of a test run finds, and how long it waits. */
+/** What the end of a run finds, and how long it waits. */
 
 import { expect, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
@@ -9,7 +9,7 @@ import { workloads } from "../plan/workloads/index.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { evidenceRows } from "../report/evidence.ts";
 import { noFaults, tryProgram } from "../run/run.fixture.ts";
-import { judgeTestRun } from "../verdict/judge.ts";
+import { judgeRun } from "../verdict/judge.ts";
 import { Clients } from "./clients.ts";
 import { FinalRequests } from "./final-requests.ts";
 
@@ -70,10 +70,10 @@ test("given a store that needs 50 s to recover, then it is valid, and the verdic
 test("given a store that never recovers, then it is unknown, or invalid if any availability is demanded", async () => {
   const { verdict, promises, result } = await tryProgram("lin-kv", store({ recoveryMs: 1e9 }), options);
   expect([verdict, promises.at(-1).reason]).toEqual(["unknown", expect.stringMatching(/^n0 did not answer .* 60 s/)]);
-  expect(judgeTestRun(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
+  expect(judgeRun(result, { ...noFaults, workload: linearizableStore, availability: 0.1 }).verdict).toBe("invalid");
 });
 
-/** The end of a test run of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */
+/** The end of a run of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */
 function endWith(name, answerOf, { calls = [], delayUs = 0, ...conditions } = {}) {
   const queue = new EventQueue();
   const receivers = new Map();

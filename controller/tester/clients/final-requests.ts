@@ -1,11 +1,11 @@
-/** The end of a test run: after the last fault, waits until the nodes answer again, and reads their data. */
+/** The end of a run: after the last fault, waits until the nodes answer again, and reads their data. */
 
 import { keyOf } from "../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../device/node/message.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { predates, type TestSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import { type Requests, settleUs } from "../plan/workloads/workload.ts";
 import type { Clients } from "./clients.ts";
 
@@ -56,9 +56,9 @@ const rereadUs = 1_000_000;
 /** Without a network, each timeout lengthens the next one, up to this many times the usual. */
 const patiencesMax = 5;
 
-/** The final requests of one test run. */
+/** The final requests of one run. */
 export class FinalRequests {
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #parts: FinalParts;
   readonly #nodes: readonly string[];
   readonly #fromUs: number;
@@ -67,7 +67,7 @@ export class FinalRequests {
   readonly #mustAllServe: boolean;
   readonly #onEnd: (calls: readonly Call[], recovery?: Recovery) => void;
 
-  constructor(settings: TestSettings, parts: FinalParts, onEnd: (calls: readonly Call[], recovery?: Recovery) => void) {
+  constructor(settings: RunSettings, parts: FinalParts, onEnd: (calls: readonly Call[], recovery?: Recovery) => void) {
     this.#settings = settings;
     this.#parts = parts;
     this.#nodes = settings.bench.boards.map(({ name }) => name);
@@ -215,7 +215,7 @@ export class FinalRequests {
     return Math.min(repeatUs, Math.ceil((1_000_000 * this.#nodes.length) / this.#settings.requestsPerSecond));
   }
 
-  /** However great the load of the machine is, a test run must end. */
+  /** However great the load of the machine is, a run must end. */
   #stalledUs(sinceUs: number): number {
     return Math.min(this.#parts.boards?.stalledUs(sinceUs) ?? 0, recoveryUsMin);
   }

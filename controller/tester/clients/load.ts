@@ -1,10 +1,10 @@
-/** The load of a test run: requests at random times while faults happen, and final requests to all nodes afterwards. */
+/** The load of a run: requests at random times while faults happen, and final requests to all nodes afterwards. */
 
 import type { Random } from "../../../device/random.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
@@ -20,14 +20,14 @@ const pollEveryUs = 10_000;
 /** After the final requests, the interval between checks whether a request still hangs. */
 const hangPollUs = 1_000_000;
 
-/** The parts of a test run that its load uses. */
+/** The parts of a run that its load uses. */
 export type LoadParts = {
   readonly world: Pick<NodeWorld, "queue" | "nowUs">;
   readonly clients: Clients;
   readonly requests: Requests;
   readonly liars: Liars;
   readonly random: Random;
-  /** What the test run has recorded so far. */
+  /** What the run has recorded so far. */
   readonly records: () => Pick<Records, "events" | "faults">;
   /** On a rack: whether a cut separates a node from these clients. */
   readonly isOutOfReach?: (node: string) => boolean;
@@ -59,7 +59,7 @@ export class Load {
   readonly successes = new Map<string, number>();
   /** Missing until the final requests have ended, and without any. */
   recovery: Recovery | undefined;
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
   readonly #clientStates: readonly ClientState[];
@@ -71,7 +71,7 @@ export class Load {
   #owed = 0;
   #phase: "working" | "finishing" | "stopped" = "working";
 
-  constructor(settings: TestSettings, parts: LoadParts) {
+  constructor(settings: RunSettings, parts: LoadParts) {
     this.#settings = settings;
     this.#parts = parts;
     this.#nodes = settings.bench.boards.map(({ name }) => name);

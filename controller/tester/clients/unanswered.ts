@@ -13,7 +13,7 @@ import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import { isClient } from "./clients.ts";
 
-/** What a test run has recorded, so far or in the end. */
+/** What a run has recorded, so far or in the end. */
 export type Records = {
   readonly nodes: readonly string[];
   readonly events: readonly NodeEvent[];
@@ -99,7 +99,7 @@ function untouchedAt(node: string, open: readonly Flight[], records: Records): r
   return faults.every(({ toUs }) => toUs < firstUs) ? ofThisBoot : [];
 }
 
-/** Boards can also restart or lose a message without a fault of the test run. Their programs end one after the other. */
+/** Boards can also restart or lose a message without a fault of the run. Their programs end one after the other. */
 function isUndisturbed({ nodes, events, faults }: Records): boolean {
   const starts = events.filter(({ kind }) => kind === "starts").length;
   const hasLost = events.some((event) => event.kind === "message" && (event.lost === "cut" || event.lost === "noise"));

@@ -1,4 +1,4 @@
-/** The settings of a test run: a workload on nodes that a learner wrote. */
+/** The settings of a run: a workload on nodes that a learner wrote. */
 
 import type { Bench } from "../../../hardware/model.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
@@ -11,8 +11,8 @@ import type { NodeFaultKind } from "./faults/kinds.ts";
 import type { StageCase } from "./stage-schedule.ts";
 import type { Workload, WorkloadSettings } from "./workloads/workload.ts";
 
-/** The workload, bench and faults of a test run. */
-export type TestSettings = {
+/** The workload, bench and faults of a run. */
+export type RunSettings = {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
   readonly seed: number;
@@ -55,7 +55,7 @@ export type TestSettings = {
 };
 
 /** Whether this is the replay of a run that was stored before this format. */
-export function predates(format: number, { storedFormat = format }: Pick<TestSettings, "storedFormat">): boolean {
+export function predates(format: number, { storedFormat = format }: Pick<RunSettings, "storedFormat">): boolean {
   return storedFormat < format;
 }
 

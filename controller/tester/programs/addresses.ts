@@ -1,4 +1,4 @@
-/** Where the nodes of a test run listen, and the environment variables from which they learn that. */
+/** Where the nodes of a run listen, and the environment variables from which they learn that. */
 
 /** The port of each node that has an address of its own. */
 export const serverPort = 8080;

@@ -1,7 +1,7 @@
 /** The command that starts a program, and the environments in which Node.js programs are simulated. */
 
 import { fileURLToPath } from "node:url";
-import { predates, type TestSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import { type NodeAddress, simulatedVariables } from "./addresses.ts";
 
 /** How to start a program. */
@@ -39,7 +39,7 @@ export function withoutCertificates({ environment, ownsOutput }: ProgramCommand)
 export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
 
 /** The command with an environment in which Node.js programs keep virtual time. */
-export function inVirtualTime(command: ProgramCommand, run: Pick<TestSettings, "storedFormat">): ProgramCommand {
+export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "storedFormat">): ProgramCommand {
   const { NODE_OPTIONS: options = "" } = command.environment;
   const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
   const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };

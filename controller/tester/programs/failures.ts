@@ -5,7 +5,7 @@ import type { Message } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { excerpt } from "./process/line-break.ts";
 
-/** An error of a learner's program, which ends the test run. The message states what happened, where, and what to try. */
+/** An error of a learner's program, which ends the run. The message states what happened, where, and what to try. */
 export class NodeFailure extends Error {
   override readonly name = "NodeFailure";
   /** The last lines that the program wrote to standard error, or where it threw an error. Its process adds them. */
@@ -17,7 +17,7 @@ export class NodeFailure extends Error {
   }
 }
 
-/** The failure of a program that would never let its test run end. */
+/** The failure of a program that would never let its run end. */
 export class Runaway extends NodeFailure {}
 
 /** The failure of a node that does not end a turn. */
@@ -54,7 +54,7 @@ export class OutsideWorld extends Error {
   override readonly name = "OutsideWorld";
 }
 
-/** An error of a learner's program, which ended the test run: what happened, where, and what to try. */
+/** An error of a learner's program, which ended the run: what happened, where, and what to try. */
 export type ProgramFailure = {
   readonly message: string;
   /** The last lines that the program wrote to standard error, or where it threw an error. */

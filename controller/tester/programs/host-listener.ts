@@ -5,7 +5,7 @@ import type { FileCall } from "../../../device/program/protocol/files.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import type { Bypass } from "./bypass.ts";
 
-/** What the programs of a test run report, besides the results of their turns. */
+/** What the programs of a run report, besides the results of their turns. */
 export type HostListener = {
   /** The program was sent `init`, or has replied to it. These messages do not pass through the world. */
   onHandshake?(message: Message): void;

@@ -14,7 +14,7 @@ export function startRecorded(turns: readonly RecordedTurn[]): StartHost {
   return ({ id }, listener) => ({
     turn(_input, done) {
       const { value: turn } = rest.next();
-      // As for a process, the driver looks at the test run between any two turns.
+      // As for a process, the driver looks at the run between any two turns.
       queueMicrotask(() => {
         if (turn === undefined) {
           listener.onFailure(new NodeFailure("The recorded run ends here."));

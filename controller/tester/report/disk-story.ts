@@ -4,7 +4,7 @@ import { printable } from "../../../device/printable.ts";
 import { count } from "../../base/words.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import type { DiskStop } from "../world/disk/node-directory.ts";
-import type { ReportedTestRun } from "./figures.ts";
+import type { ReportedRun } from "./figures.ts";
 
 /** One line of the story. `isDamage` marks what was lost, and the stop itself. */
 export type DiskLine = { readonly atUs: number; readonly text: string; readonly isDamage: boolean };
@@ -13,7 +13,7 @@ const stopsMax = 2;
 const fateWords = { kept: "not flushed, but kept", torn: "not flushed: TORN", lost: "not flushed: LOST" } as const;
 
 /** The stops between the first and the last call that show the failure, those that did damage first. None for a valid run. */
-export function suspectStops({ result, judged }: Pick<ReportedTestRun, "result" | "judged">): readonly DiskStop[] {
+export function suspectStops({ result, judged }: Pick<ReportedRun, "result" | "judged">): readonly DiskStop[] {
   const broken = judged.promises.find(({ verdict }) => verdict === "invalid");
   if (broken === undefined) return [];
   const { diskStops = [], failure, events } = result;

@@ -1,13 +1,13 @@
 /** The result of `adrift test` as JSON: `verdict.json`, and most of the output with `--json`. */
 
 import { suspectStops } from "./disk-story.ts";
-import { testEvidence } from "./evidence.ts";
+import { evidenceOf } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
+import { caveatsOf, figuresOf, type ReportedRun } from "./figures.ts";
 
 /** The verdict with its reasons and figures. */
-export function testDocument(testRun: ReportedTestRun) {
-  const { result, judged, seed, runs, realTime, difference } = testRun;
+export function testDocument(reported: ReportedRun) {
+  const { result, judged, seed, runs, realTime, difference } = reported;
   return {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
@@ -19,23 +19,23 @@ export function testDocument(testRun: ReportedTestRun) {
       diagram,
     })),
     failure: result.failure,
-    explanation: testExplanationOf(testRun),
+    explanation: testExplanationOf(reported),
     advice: judged.advice,
     story: judged.story,
-    diskStops: suspectStops(testRun),
+    diskStops: suspectStops(reported),
     violation: judged.violation,
     steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
     stage: result.stage?.stageCase ?? null,
     seed,
     runs,
-    shrunkFrom: testRun.shrunk?.from ?? null,
+    shrunkFrom: reported.shrunk?.from ?? null,
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,
-    repeats: testRun.repeats ?? null,
-    evidence: testEvidence(result),
-    caveats: testCaveats(testRun),
-    figures: testFigures(testRun),
+    repeats: reported.repeats ?? null,
+    evidence: evidenceOf(result),
+    caveats: caveatsOf(reported),
+    figures: figuresOf(reported),
     faults: result.faults,
     interrupted: result.interrupted,
   };

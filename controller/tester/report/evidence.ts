@@ -1,10 +1,10 @@
-/** What the verdict on a test run rests on: its faults, the answers during and after them, and the final reads. */
+/** What the verdict on a run rests on: its faults, the answers during and after them, and the final reads. */
 
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { nodeFaultKinds } from "../plan/faults/kinds.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
 import { kindsTried } from "../verdict/faults.ts";
 
@@ -12,7 +12,7 @@ import { kindsTried } from "../verdict/faults.ts";
 type Answers = { readonly sent: number; readonly ok: number };
 
 /** The field `evidence` of the result. */
-export type TestEvidence = {
+export type RunEvidence = {
   /** How often each kind happened. */
   readonly faults: { readonly [kind: string]: number };
   /** The kinds of `--nemesis` that did not happen, or did not reach the program. */
@@ -24,8 +24,8 @@ export type TestEvidence = {
   readonly finalReads: { readonly ok: number; readonly nodes: readonly string[] } | null;
 };
 
-/** Counts the evidence of a test run. */
-export function testEvidence(result: TestResult): TestEvidence {
+/** Counts the evidence of a run. */
+export function evidenceOf(result: RecordedRun): RunEvidence {
   const { calls, recovery } = result;
   const faults = reachedFaults(result);
   const tried = kindsTried({ faults });
@@ -53,9 +53,9 @@ export function testEvidence(result: TestResult): TestEvidence {
 }
 
 /** The same as labelled lines. None for a stage, which has its own faults, or if the clients did not begin. */
-export function evidenceRows(result: TestResult): readonly (readonly [label: string, text: string])[] {
+export function evidenceRows(result: RecordedRun): readonly (readonly [label: string, text: string])[] {
   if (result.stage !== undefined || result.calls.length === 0) return [];
-  const { faults, untried, effects, answers, finalReads } = testEvidence(result);
+  const { faults, untried, effects, answers, finalReads } = evidenceOf(result);
   const share = ({ sent, ok }: Answers): string => `${grouped(ok)} of ${grouped(sent)}`;
   const reads = ["final reads", finalReadsText(result, finalReads?.ok ?? 0)] as const;
   const none = result.idleFaults?.length ? "none has happened" : "none was tried; --nemesis adds them";
@@ -75,7 +75,7 @@ export function evidenceRows(result: TestResult): readonly (readonly [label: str
   ];
 }
 
-function finalReadsText({ recovery, nodes }: TestResult, ok: number): string {
+function finalReadsText({ recovery, nodes }: RecordedRun, ok: number): string {
   if (recovery === undefined) return "none";
   const { reads, answering } = recovery;
   if (answering.length === 0) return "no node answered all of them";

@@ -9,13 +9,13 @@ import { endUsOf } from "../../check/wrong-answer/words.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
 import { registerHistory } from "../plan/workloads/registers.ts";
 import { bodyText } from "../verdict/body-text.ts";
-import type { ReportedTestRun } from "./figures.ts";
+import type { ReportedRun } from "./figures.ts";
 
 type Sentences = Pick<FailureExplanation, "observed" | "impossible">;
 
 /** `null` unless successful calls show a broken promise. */
-export function testExplanationOf(testRun: ReportedTestRun): FailureExplanation | null {
-  const { judged, result } = testRun;
+export function testExplanationOf(reported: ReportedRun): FailureExplanation | null {
+  const { judged, result } = reported;
   const broken = judged.promises.find(({ verdict, calls }) => verdict === "invalid" && calls.some(isAnswered));
   const calls = broken?.calls.filter(isAnswered).sort((one, other) => endUsOf(one) - endUsOf(other)) ?? [];
   const [first, last] = [calls[0], calls.at(-1)];
@@ -33,7 +33,7 @@ export function testExplanationOf(testRun: ReportedTestRun): FailureExplanation 
   return {
     kind: "wrong answer",
     ...sentences,
-    cause: causeOf(testRun, last.isFinal ? endUsOf(first) : endUsOf(last), endUsOf(last)),
+    cause: causeOf(reported, last.isFinal ? endUsOf(first) : endUsOf(last), endUsOf(last)),
   };
 }
 
@@ -45,7 +45,7 @@ function ofRegisters(calls: readonly Call[]): Sentences | null {
 }
 
 /** @param sinceUs A final read shows a loss that may have happened at any time since then. */
-function causeOf({ judged, result }: ReportedTestRun, sinceUs: number, failedUs: number): Cause {
+function causeOf({ judged, result }: ReportedRun, sinceUs: number, failedUs: number): Cause {
   const start = "The cause is in the program, whose decisions Adrift cannot see";
   const { violation } = judged;
   if (violation !== null && violation.atUs <= failedUs) {

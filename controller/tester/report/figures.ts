@@ -1,4 +1,4 @@
-/** The statistics of a test run, and the caveats about its result. */
+/** The statistics of a run, and the caveats about its result. */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
@@ -6,18 +6,18 @@ import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
-import type { TestCosts } from "../verdict/costs.ts";
+import type { RunCosts } from "../verdict/costs.ts";
 import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
-import type { JudgedTestRun } from "../verdict/judge.ts";
+import type { JudgedRun } from "../verdict/judge.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
-export type ReportedTestRun = {
-  readonly result: TestResult;
-  readonly judged: JudgedTestRun;
-  readonly costs: TestCosts;
+export type ReportedRun = {
+  readonly result: RecordedRun;
+  readonly judged: JudgedRun;
+  readonly costs: RunCosts;
   readonly seed: number;
   /** The number of runs, not counting the repeat of the first one. */
   readonly runs: number;
@@ -34,7 +34,7 @@ export type ReportedTestRun = {
 };
 
 /** Counts of requests and messages, and latencies. */
-export function testFigures({ result, costs }: Pick<ReportedTestRun, "result" | "costs">) {
+export function figuresOf({ result, costs }: Pick<ReportedRun, "result" | "costs">) {
   const { calls, unsentRequests, nodes, events } = result;
   const { serverMessages, allMessages, operations, stable } = costs;
   const perOperation = (messages: number) =>
@@ -57,11 +57,11 @@ export function testFigures({ result, costs }: Pick<ReportedTestRun, "result" | 
   };
 }
 
-function countLostAtCuts({ events }: TestResult): number {
+function countLostAtCuts({ events }: RecordedRun): number {
   return events.filter((event) => event.kind === "message" && event.lost === "cut").length;
 }
 
-function requestLatencyMs({ calls }: TestResult) {
+function requestLatencyMs({ calls }: RecordedRun) {
   return quantilesOf(
     calls.flatMap(({ invokedAtUs, completedAtUs }) =>
       completedAtUs === null ? [] : (completedAtUs - invokedAtUs) / 1_000,
@@ -78,13 +78,13 @@ export function milliseconds(ms: number): string {
 const lagUsMax = 200_000;
 
 /** The caveats that limit what the result proves. */
-export function testCaveats({
+export function caveatsOf({
   result,
   judged,
   realTime,
   difference,
   repeats,
-}: Pick<ReportedTestRun, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
+}: Pick<ReportedRun, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -134,7 +134,7 @@ function threadsCaveat(repeats: boolean | undefined): string {
 }
 
 /** Caveats about faults that count, but had little to act on. */
-function weakFaults(result: TestResult): readonly string[] {
+function weakFaults(result: RecordedRun): readonly string[] {
   const { messagesLostAtCuts: lost, messagesFalsified } = faultEffects(result);
   const more = "Try more requests (--rate 100), or more runs (--runs 50).";
   const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
@@ -151,7 +151,7 @@ function weakFaults(result: TestResult): readonly string[] {
 const successesMin = 10;
 
 /** A caveat if the nodes had confirmed few of many requests when they were last stopped, as happens if they start slowly. */
-function littleToLose({ calls, faults, unsentRequests }: TestResult): readonly string[] {
+function littleToLose({ calls, faults, unsentRequests }: RecordedRun): readonly string[] {
   const stops = faults.filter(({ kind }) => kind === "crash" || kind === "power-cut");
   const lastUs = Math.max(...stops.map(({ fromUs }) => fromUs));
   const early = calls.filter(({ outcome, completedAtUs }) => outcome === "ok" && (completedAtUs ?? 0) <= lastUs).length;
@@ -163,7 +163,7 @@ function littleToLose({ calls, faults, unsentRequests }: TestResult): readonly s
 }
 
 /** A model accepts a status from 500 on as an unknown outcome, even if no fault explains it. */
-function serverErrors({ calls, faults }: TestResult, { promises }: JudgedTestRun): readonly string[] {
+function serverErrors({ calls, faults }: RecordedRun, { promises }: JudgedRun): readonly string[] {
   const errors = calls.filter(({ outcome, answer }) => outcome === "info" && answer !== null && isHttpResponse(answer));
   if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
   return [
@@ -175,7 +175,7 @@ function serverErrors({ calls, faults }: TestResult, { promises }: JudgedTestRun
 const unsentMin = 10;
 
 /** A caveat if the clients sent less than two thirds of the requests that were due. */
-function shortfallOf(result: TestResult): readonly string[] {
+function shortfallOf(result: RecordedRun): readonly string[] {
   const { calls, unsentRequests: unsent } = result;
   const sent = calls.filter(({ isFinal }) => !isFinal).length;
   if (unsent < unsentMin || sent >= 2 * unsent) return [];

@@ -1,4 +1,4 @@
-/** Renders the result of a test run as a single HTML page. */
+/** Renders the result of a run as a single HTML page. */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
@@ -23,17 +23,17 @@ import type { DiskStop } from "../world/disk/node-directory.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
+import { caveatsOf, figuresOf, milliseconds, type ReportedRun } from "./figures.ts";
 import { logsHtml } from "./logs.ts";
 import { testPlots } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
 
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
 export function renderTestReport(
-  testRun: ReportedTestRun,
+  reported: ReportedRun,
   { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
 ): string {
-  const { result, judged, seed, realTime, shrunk } = testRun;
+  const { result, judged, seed, realTime, shrunk } = reported;
   const facts: readonly Row[] = [
     ...(judged.lostWrites === undefined ? [] : [["lost writes", String(judged.lostWrites)] as const]),
     ["nodes", String(result.nodes.length)],
@@ -47,31 +47,31 @@ export function renderTestReport(
   const orders = judged.promises.flatMap((each) =>
     each.diagram ? markup`<pre class="scrolled">${each.diagram}</pre>` : [],
   );
-  const explanation = testExplanationOf(testRun);
+  const explanation = testExplanationOf(reported);
   const { atUs = null, text = "" } =
     judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
   const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
-  const content = markup`${factsHtml(facts, testCaveats(testRun))}
+  const content = markup`${factsHtml(facts, caveatsOf(reported))}
 ${explanationHtml(explanation)}
 <section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
-${stepsHtml(testRun)}
-${lastErrors(testRun)}
-${suspectStops(testRun).map(diskHtml)}
+${stepsHtml(reported)}
+${lastErrors(reported)}
+${suspectStops(reported).map(diskHtml)}
 ${trusted(framePlace)}
-${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(testRun)}</div></section>`}
+${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(reported)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
-${testPlots(testRun)}
+${testPlots(reported)}
 <div class="columns">
-<section><h2>Faults</h2>${faults(testRun)}</section>
-<section><h2>Figures</h2>${figuresTable(testRun)}</section>
+<section><h2>Faults</h2>${faults(reported)}</section>
+<section><h2>Figures</h2>${figuresTable(reported)}</section>
 </div>`;
   return reportPage(name, commandLine, judged.verdict, content);
 }
 
 const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
 
-function stepsHtml({ judged: { steps } }: ReportedTestRun): Markup | null {
+function stepsHtml({ judged: { steps } }: ReportedRun): Markup | null {
   const lines = steps.map(({ atUs, text }) => storyLineHtml({ atUs, kind: "board", text }));
   return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
 }
@@ -83,14 +83,14 @@ function diskHtml(stop: DiskStop): Markup {
   return markup`<section><h2>${diskTitle(stop)}</h2><ol class="story">${lines}</ol></section>`;
 }
 
-function lastErrors({ result: { failure } }: ReportedTestRun): Markup | null {
+function lastErrors({ result: { failure } }: ReportedRun): Markup | null {
   if (failure === null || failure.lastErrors.length === 0) return null;
   return markup`<section><h2>Its last errors</h2><pre class="command">${failure.lastErrors.join("\n")}</pre></section>`;
 }
 
-function figuresTable(testRun: ReportedTestRun): Markup {
+function figuresTable(reported: ReportedRun): Markup {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
-    testFigures(testRun);
+    figuresOf(reported);
   const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   const points = ["median", "p95", "p99", "max"] as const;
   const spread = (name: string, quantiles: Quantiles | null) =>
@@ -104,7 +104,7 @@ function figuresTable(testRun: ReportedTestRun): Markup {
   ]);
 }
 
-function faults({ result: { faults: all } }: ReportedTestRun): Markup {
+function faults({ result: { faults: all } }: ReportedRun): Markup {
   if (all.length === 0) return markup`<p>None.</p>`;
   const lines = faultLines(all, Infinity).map((line) => storyLineHtml(line));
   return markup`<ol class="story">${lines}</ol>`;
@@ -117,7 +117,7 @@ const timeWidth = 80;
 const textWidth = 480;
 
 /** A column for each participant, time from top to bottom, and an arrow for each message. Lost ones end halfway. */
-function diagram({ result, judged: { story } }: ReportedTestRun): Markup {
+function diagram({ result, judged: { story } }: ReportedRun): Markup {
   const involved = new Set(story.flatMap(({ by, message }) => [by, message.dest]));
   const names = [...involved].sort(
     (one, other) =>

@@ -1,9 +1,9 @@
-/** The logs of a test run's nodes in its report: on its time axis, and as text around the violation. */
+/** The logs of a run's nodes in its report: on its time axis, and as text around the violation. */
 
 import { seconds } from "../../base/words.ts";
 import { excerpt } from "../../check/history/history.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { logPlot } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
 
@@ -15,7 +15,7 @@ const lineLengthMax = 400;
 export type WrongMoment = { readonly atUs: number; readonly text: string };
 
 /** Without a violation, the text is that of the run's end. `null` if no line with a time was recorded. */
-export function logsHtml(result: TestResult, wrong: WrongMoment | null): Markup | null {
+export function logsHtml(result: RecordedRun, wrong: WrongMoment | null): Markup | null {
   const { nodes, faults, logLines = [] } = result;
   if (logLines.length === 0) return null;
   const aroundUs = wrong?.atUs ?? Number.POSITIVE_INFINITY;

@@ -1,13 +1,13 @@
-/** Plots the latencies and the rate of a test run's requests over time, with its faults. */
+/** Plots the latencies and the rate of a run's requests over time, with its faults. */
 
 import { grouped, seconds } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { type Markup, markup } from "../../experiment/report/markup.ts";
 import { axis, rounded, type Scale } from "../../experiment/report/time-axis.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import type { StableElement } from "../verdict/stable-latency.ts";
-import type { ReportedTestRun } from "./figures.ts";
+import type { ReportedRun } from "./figures.ts";
 
 /** Sizes in the drawing's own units, which are pixels on a wide page. */
 const width = 1160;
@@ -34,7 +34,7 @@ const marks = [
   ["□", "m-2-2h4v4h-4z"],
 ] as const;
 
-/** What all plots of a test run share. */
+/** What all plots of a run share. */
 type Frame = { readonly scale: Scale; readonly faults: readonly NodeFault[] };
 
 /** The vertical axis of a plot. */
@@ -44,7 +44,7 @@ type Heights = {
 };
 
 /** A section for each plot; none without requests. The final requests, which follow a quiet time, are left out. */
-export function testPlots({ result, costs }: ReportedTestRun): readonly Markup[] {
+export function testPlots({ result, costs }: ReportedRun): readonly Markup[] {
   const { faults } = result;
   const calls = result.calls.filter(({ isFinal }) => !isFinal);
   if (calls.length === 0) return [];
@@ -58,7 +58,7 @@ export function testPlots({ result, costs }: ReportedTestRun): readonly Markup[]
 }
 
 /** A row for each node, with a stroke at each line of its log, and a line across all at `wrongUs`. */
-export function logPlot(result: TestResult, wrongUs: number | null): Markup {
+export function logPlot(result: RecordedRun, wrongUs: number | null): Markup {
   const { nodes, faults, events, logLines = [] } = result;
   const frame = { scale: scaleUpTo(Math.max(1, events.at(-1)?.atUs ?? 0)), faults };
   const y = (row: number): number => heightAt(1 - (row + 0.5) / nodes.length);

@@ -7,13 +7,13 @@ import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { BoardSpan } from "../../experiment/analysis/chronicle.ts";
 import type { Figure, LogsFigure } from "../../experiment/report/figure.ts";
 import { drawTimeline, type Timeline } from "../../experiment/report/lanes.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { hasReports, type NodeSpan, nodeLanesOf } from "../verdict/node-lanes.ts";
 import { ReportedLog } from "../verdict/reported-log.ts";
 
-/** A test run, with the first property that it has broken. */
+/** A run, with the first property that it has broken. */
 export type ReportedRaft = {
-  readonly result: TestResult;
+  readonly result: RecordedRun;
   readonly violation: RaftViolation | null;
   readonly bench: Bench;
 };

@@ -8,8 +8,8 @@ import type { NodeFault } from "../plan/faults/kinds.ts";
 
 type ReportOf<Type extends RaftReport["type"]> = Extract<RaftReport, { readonly type: Type }>;
 
-/** What the story shows of a run of a learner's Raft. Times are those of the test run. */
-export type ReportedRun = {
+/** What the story shows of a run of a learner's Raft. Times are those of the run. */
+export type RaftStoryRun = {
   readonly nodes: readonly string[];
   readonly events: readonly NodeEvent[];
   readonly faults: readonly NodeFault[];
@@ -21,7 +21,7 @@ const promptUs = 300_000;
 
 /** Faults, elections, removed entries and the violation, in the order of time. A fault may outlast the run. */
 export function reportedStoryOf(
-  { nodes, events, faults, violation }: ReportedRun,
+  { nodes, events, faults, violation }: RaftStoryRun,
   endUs: number,
 ): readonly StoryLine[] {
   const narrator = new Narrator(nodes.length);

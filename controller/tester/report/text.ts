@@ -1,4 +1,4 @@
-/** Renders the result of a test run for a terminal. */
+/** Renders the result of a run for a terminal. */
 
 import { printable, printableLines } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
@@ -7,27 +7,27 @@ import type { Quantiles } from "../../base/quantiles.ts";
 import { count, seconds } from "../../base/words.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { sizeText } from "../shrink/variant.ts";
 import { bodyText, flightRemark } from "../verdict/body-text.ts";
 import { lossReasons } from "../verdict/judge.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { milliseconds, type ReportedTestRun, testCaveats, testFigures } from "./figures.ts";
+import { caveatsOf, figuresOf, milliseconds, type ReportedRun } from "./figures.ts";
 import { faultLines } from "./reported-story.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
 export function testText(
-  testRun: ReportedTestRun,
+  reported: ReportedRun,
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): string {
-  const { result, judged, shrunk } = testRun;
+  const { result, judged, shrunk } = reported;
   const { verdict, promises, story, steps, advice } = judged;
-  const figures = testFigures(testRun);
+  const figures = figuresOf(reported);
   const lines = [
-    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(testRun, figures)}`,
-    ...originLines(testRun),
+    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(reported, figures)}`,
+    ...originLines(reported),
     "",
   ];
   const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
@@ -38,17 +38,17 @@ export function testText(
     }
   }
   for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
-  lines.push(...explanationLines(testExplanationOf(testRun), columns));
+  lines.push(...explanationLines(testExplanationOf(reported), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printableLines(line))}`));
-  for (const stop of suspectStops(testRun)) {
+  for (const stop of suspectStops(reported)) {
     const shown = diskLines(stop).map(
       ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
     );
     lines.push("", `${diskTitle(stop)}:`, ...shown);
   }
   if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
-    lines.push("", ...storyLines(testRun, columns, paint));
+    lines.push("", ...storyLines(reported, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
@@ -58,18 +58,18 @@ export function testText(
   // The figures of a shrunk run say nothing about the program.
   if (evidence.length > 0 && shrunk === undefined)
     lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
-  for (const caveat of testCaveats(testRun)) lines.push("", ...wrapped(caveat, columns - 1));
+  for (const caveat of caveatsOf(reported)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
 
-type Figures = ReturnType<typeof testFigures>;
+type Figures = ReturnType<typeof figuresOf>;
 
-function stallsOf(result: TestResult): string {
+function stallsOf(result: RecordedRun): string {
   const { lostUs, sentence } = new MachineStalls(result);
   return lostUs === 0 ? "" : `${sentence} `;
 }
 
-function summaryOf({ result, judged, seed, runs }: ReportedTestRun, figures: Figures): string {
+function summaryOf({ result, judged, seed, runs }: ReportedRun, figures: Figures): string {
   if (result.stage !== undefined) {
     const { stage } = result.stage.stageCase;
     const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
@@ -86,13 +86,13 @@ function summaryOf({ result, judged, seed, runs }: ReportedTestRun, figures: Fig
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
 }
 
-function originLines({ shrunk, seed }: ReportedTestRun): readonly string[] {
+function originLines({ shrunk, seed }: ReportedRun): readonly string[] {
   if (shrunk === undefined) return [];
   return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
 }
 
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */
-function costLines(figures: Figures, { hasNetwork }: TestResult): readonly string[] {
+function costLines(figures: Figures, { hasNetwork }: RecordedRun): readonly string[] {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs } = figures;
   const spread = ({ median, max }: Quantiles) => `median ${milliseconds(median)}, maximum ${milliseconds(max)}`;
   const messages = `${messagesPerOperation} for each request, among nodes and services; ${allMessagesPerOperation} with those of clients`;
@@ -108,7 +108,7 @@ function costLines(figures: Figures, { hasNetwork }: TestResult): readonly strin
 const faultLinesMax = 10;
 
 /** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
-function storyLines({ result, judged, shrunk }: ReportedTestRun, columns: number, paint: Paint): readonly string[] {
+function storyLines({ result, judged, shrunk }: ReportedRun, columns: number, paint: Paint): readonly string[] {
   const { story } = judged;
   const [first, last] = shrunk === undefined ? [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0] : [0, Infinity];
   const faults = faultLines(result.faults, Infinity)

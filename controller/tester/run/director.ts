@@ -5,11 +5,11 @@ import type { Flight, NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts
 import type { Clients } from "../clients/clients.ts";
 import type { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { Traffic } from "../world/traffic.ts";
 
-/** The parts of a test run that its director uses. `load` only keeps the calls. */
+/** The parts of a run that its director uses. `load` only keeps the calls. */
 export type DirectorParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;
@@ -33,6 +33,6 @@ export type Director = {
 };
 
 /** The settings of a run. Those of a stage also create its director. */
-export type DirectedSettings = TestSettings & {
-  readonly createDirector?: (settings: TestSettings, parts: DirectorParts) => Director;
+export type DirectedSettings = RunSettings & {
+  readonly createDirector?: (settings: RunSettings, parts: DirectorParts) => Director;
 };

@@ -1,4 +1,4 @@
-/** Advances the time of a test run: from event to event in virtual time, or in real time without the stalls of the machine. */
+/** Advances the time of a run: from event to event in virtual time, or in real time without the stalls of the machine. */
 
 import { getHeapStatistics } from "node:v8";
 import { grouped, seconds } from "../../base/words.ts";
@@ -10,10 +10,10 @@ import { type Guard, Interrupted } from "../programs/modules/guard.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import type { DirectedSettings } from "./director.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
-import { TestRun } from "./run.ts";
+import { Run } from "./run.ts";
 
-/** How the caller follows and stops a test run. */
-export type Watcher = {
+/** How the caller follows and stops a run. */
+export type RunWatcher = {
   /** Called several times a second, with the time since the clients started. */
   onProgress(doneUs: number): void;
   isInterrupted(): boolean;
@@ -22,20 +22,20 @@ export type Watcher = {
 const watchEveryMs = 50;
 /** A timer takes at least 1 ms, ten times as long as a message to a client or a service. Shorter waits use none. */
 const shortWaitUs = 100;
-/** The virtual time between two checks of the test run by the driver. */
+/** The virtual time between two checks of the run by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-/** The share of this process's memory that a test run may fill. */
+/** The share of this process's memory that a run may fill. */
 const heapShareMax = 0.75;
-/** In virtual time, a test run may take this many times as long as it lasts, or `usMin` if that is more. */
+/** In virtual time, a run may take this many times as long as it lasts, or `usMin` if that is more. */
 const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 
-/** Thrown if a test run would take too much memory or time. The program may still be right. */
+/** Thrown if a run would take too much memory or time. The program may still be right. */
 export class Abandoned extends Error {}
 
-/** Drives one test run. */
-export class TestDriver {
-  readonly testRun: TestRun;
+/** Drives one run. */
+export class RunDriver {
+  readonly run: Run;
   interrupted = false;
   /** In real time: the longest that an event was overdue since the clients began. */
   lagUs = 0;
@@ -46,7 +46,7 @@ export class TestDriver {
   hasThreads = false;
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
-  readonly #watcher: Watcher;
+  readonly #watcher: RunWatcher;
   readonly #machine: MachineWatch;
   readonly #stopWatching: () => void;
   /** The machine's clock at the last check before the clients began. */
@@ -54,14 +54,14 @@ export class TestDriver {
   #watchedMs = 0;
   #failure: Error | null = null;
   #timer: NodeJS.Timeout | undefined;
-  /** Resumes `run` when it is waiting. */
+  /** Resumes `drive` when it is waiting. */
   #continue: () => void = () => undefined;
 
   /** @param guard For a program in this process, which must be interrupted if it does not end. */
   constructor(
     settings: DirectedSettings,
     startHost: StartHost,
-    watcher: Watcher,
+    watcher: RunWatcher,
     guard: Guard | null,
     directories: NodeDirectories | null = null,
   ) {
@@ -70,10 +70,10 @@ export class TestDriver {
     this.#watcher = watcher;
     const listener: HostListener = {
       onHandshake: (message) => {
-        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.testRun.world.nowUs);
+        for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.run.world.nowUs);
       },
-      onReady: (node) => this.#act(() => this.testRun.isReady(node)),
-      onMessage: (node, message) => this.#act(() => this.testRun.printed(node, message)),
+      onReady: (node) => this.#act(() => this.run.isReady(node)),
+      onMessage: (node, message) => this.#act(() => this.run.printed(node, message)),
       onFailure: (error) => {
         this.#failure ??= error;
         this.#continue();
@@ -82,12 +82,12 @@ export class TestDriver {
       onThreads: () => {
         this.hasThreads = true;
       },
-      onFileCall: (node, call) => this.testRun.disks.onFileCall(node, call),
-      onBypass: (bypass) => this.testRun.bypasses.push(bypass),
-      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.testRun.world.nowUs, isAwaiting }),
+      onFileCall: (node, call) => this.run.disks.onFileCall(node, call),
+      onBypass: (bypass) => this.run.bypasses.push(bypass),
+      onAwait: (node, isAwaiting) => this.awaits.push({ node, atUs: this.run.world.nowUs, isAwaiting }),
       onAnswer: () => this.#continue(),
     };
-    this.testRun = new TestRun(settings, (start) => startHost(start, listener), directories);
+    this.run = new Run(settings, (start) => startHost(start, listener), directories);
     ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
   }
 
@@ -100,21 +100,21 @@ export class TestDriver {
    *
    * @throws {NodeFailure} if a program fails; {Abandoned}
    */
-  async run(): Promise<void> {
-    const { testRun } = this;
+  async drive(): Promise<void> {
+    const { run } = this;
     try {
-      while (!testRun.load.isOver && !this.interrupted) {
+      while (!run.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
         if (this.#failure !== null) throw this.#failure;
-        testRun.examine();
-        if (testRun.load.isOver) return;
+        run.examine();
+        if (run.load.isOver) return;
         if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
         await this.#watch();
       }
     } finally {
       this.#stopWatching();
-      for (const node of testRun.nodes) testRun.world.crash(node);
-      if (this.interrupted) testRun.giveUp();
+      for (const node of run.nodes) run.world.crash(node);
+      if (this.interrupted) run.giveUp();
     }
   }
 
@@ -122,21 +122,21 @@ export class TestDriver {
   #runWorld(): boolean {
     if (this.#guard === null) return this.#advance();
     let hasAdvanced = true;
-    this.interrupted = !runGuarded(this.#guard, this.testRun, () => {
+    this.interrupted = !runGuarded(this.#guard, this.run, () => {
       hasAdvanced = this.#advance();
     });
     return hasAdvanced;
   }
 
   #advance(): boolean {
-    const { world, beganAtUs } = this.testRun;
+    const { world, beganAtUs } = this.run;
     const untilUs = this.#untilUs();
     if (this.#isRealTime && beganAtUs !== null) this.lagUs = Math.max(this.lagUs, untilUs - world.queue.nextUs);
     return world.runUntil(untilUs);
   }
 
   #untilUs(): number {
-    const { nowUs, queue } = this.testRun.world;
+    const { nowUs, queue } = this.run.world;
     if (this.#isRealTime) return this.#machine.clockUs();
     return Math.max(queue.nextUs, nowUs + (this.#guard === null ? sliceUs : guardedSliceUs));
   }
@@ -156,7 +156,7 @@ export class TestDriver {
   async #wait(isForProgram: boolean): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#continue = resolve;
-      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.testRun.world.queue.nextUs - this.#untilUs();
+      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.run.world.queue.nextUs - this.#untilUs();
       if (waitUs <= shortWaitUs) setImmediate(resolve);
       else this.#timer = setTimeout(resolve, Math.min(Math.ceil(waitUs / 1_000), watchEveryMs));
     });
@@ -168,7 +168,7 @@ export class TestDriver {
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
     this.#checkCosts();
-    this.#watcher.onProgress(this.testRun.doneUs);
+    this.#watcher.onProgress(this.run.doneUs);
     // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();
     // Signals are handled between turns of the event loop.
@@ -183,7 +183,7 @@ export class TestDriver {
           "without end? Otherwise use a lower --rate or --time-limit.",
       );
     }
-    const { world, beganAtUs } = this.testRun;
+    const { world, beganAtUs } = this.run;
     const clockUs = this.#machine.clockUs();
     if (beganAtUs === null) this.#startUs = clockUs;
     const takenUs = clockUs - this.#startUs;
@@ -196,17 +196,17 @@ export class TestDriver {
   }
 }
 
-/** Advances a test run whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
-export function runGuarded(guard: Guard, testRun: TestRun, advance: () => void): boolean {
+/** Advances a run whose program runs in this process. Returns `false` after Ctrl-C. @throws {Runaway} if that does not end */
+export function runGuarded(guard: Guard, run: Run, advance: () => void): boolean {
   try {
     guard(advance);
     return true;
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     if (error.excess === null) return false;
-    if (testRun.load.isGenerating && testRun.load.script !== undefined) {
+    if (run.load.isGenerating && run.load.script !== undefined) {
       throw new Abandoned(`The run was stopped in the model file's generate, after it had ${error.excess}.`);
     }
-    throw new EndlessTurn(testRun.turn, `the program has ${error.excess}`);
+    throw new EndlessTurn(run.turn, `the program has ${error.excess}`);
   }
 }

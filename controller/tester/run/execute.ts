@@ -1,4 +1,4 @@
-/** Executes a test run with processes or with a program in this process, and returns what it recorded. */
+/** Executes a run with processes or with a program in this process, and returns what it recorded. */
 
 import { join } from "node:path";
 import type { Program } from "../../../device/node/index.ts";
@@ -7,7 +7,7 @@ import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { hasTrait } from "../../experiment/fault-kinds.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { addressVariables, type NodeAddress, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
@@ -21,8 +21,8 @@ import type { Transcript } from "../programs/process/transcript.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
 import type { DirectedSettings } from "./director.ts";
-import { Abandoned, TestDriver, type Watcher } from "./driver.ts";
-import type { TestResult } from "./result.ts";
+import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
+import type { RecordedRun } from "./result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
 export type NodeProgram =
@@ -37,30 +37,30 @@ export type NodeProgram =
     }
   | { readonly kind: "module"; readonly program: Program };
 
-/** The dependencies of a test run. */
-export type TestTools = {
+/** The dependencies of a run. */
+export type RunTools = {
   readonly cleanup: CleanupProcess;
   /** Where each node's standard error goes: `n0.log` and so on. */
   readonly logFolder: string;
-  readonly watcher: Watcher;
+  readonly watcher: RunWatcher;
   /** Called with each line of standard error. */
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   readonly transcript?: Transcript | undefined;
-  readonly openJournal?: () => TestJournal | undefined;
+  readonly openJournal?: () => JournalWriter | undefined;
 };
 
 /** Takes all calls and faults so far, and the new events. The calls are complete up to `untilUs`, which is infinite at the end. */
-export type TestJournal = (records: Pick<TestResult, "calls" | "events" | "faults">, untilUs: number) => void;
+export type JournalWriter = (records: Pick<RecordedRun, "calls" | "events" | "faults">, untilUs: number) => void;
 
-/** Executes a test run. @throws {OutsideWorld} if a program cannot keep virtual time */
-export function runTest(settings: DirectedSettings, program: NodeProgram, tools: TestTools): Promise<TestResult> {
+/** Executes a run. @throws {OutsideWorld} if a program cannot keep virtual time */
+export function executeRun(settings: DirectedSettings, program: NodeProgram, tools: RunTools): Promise<RecordedRun> {
   const data = new DataDirectories(
     tools.cleanup,
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
   );
   const record = (guard: Guard | null) =>
-    recordTestRun(
-      new TestDriver(
+    recordRun(
+      new RunDriver(
         { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
         startHostOf(program, settings, data, tools),
         tools.watcher,
@@ -71,32 +71,32 @@ export function runTest(settings: DirectedSettings, program: NodeProgram, tools:
   return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
 }
 
-/** Executes a test run to its end. An error of the program is part of the result. */
-export async function recordTestRun(driver: TestDriver): Promise<TestResult> {
+/** Executes a run to its end. An error of the program is part of the result. */
+export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   let failure: NodeFailure | null = null;
   try {
-    await driver.run();
+    await driver.drive();
   } catch (error) {
     if (error instanceof AmplifiedFlood)
-      return { ...driver.testRun.result(error), failure: null, benchFailure: error.message };
+      return { ...driver.run.result(error), failure: null, benchFailure: error.message };
     if (error instanceof Abandoned) {
       // The records may be too large to store.
-      driver.testRun.world.log.length = 0;
-      return { ...driver.testRun.result(null), calls: [], benchFailure: error.message };
+      driver.run.world.log.length = 0;
+      return { ...driver.run.result(null), calls: [], benchFailure: error.message };
     }
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  const { testRun, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
+  const { run, interrupted, lagUs, stalls, awaits, caveats, hasThreads } = driver;
   const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
-  return { ...testRun.result(failure), ...observed };
+  return { ...run.result(failure), ...observed };
 }
 
 function startHostOf(
   program: NodeProgram,
-  settings: TestSettings,
+  settings: RunSettings,
   data: DataDirectories,
-  { cleanup, logFolder, onErrorLine, transcript }: TestTools,
+  { cleanup, logFolder, onErrorLine, transcript }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;

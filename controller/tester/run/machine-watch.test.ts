@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import { MachineWatch, watchTickMs } from "./machine-watch.ts";
 
-/** In cores: what the test run gets, what it waits for, and what other processes use. */
+/** In cores: what the run gets, what it waits for, and what other processes use. */
 type Load = { readonly run: number; readonly wait: number; readonly others: number };
 
 /** A watch on a machine with two cores, which the test lets run or stand still. */

@@ -1,4 +1,4 @@
-/** Notices when this machine stalls or is overloaded during a test run in real time, and keeps a clock without that time. */
+/** Notices when this machine stalls or is overloaded during a run in real time, and keeps a clock without that time. */
 
 import { readFileSync } from "node:fs";
 import { availableParallelism } from "node:os";
@@ -23,7 +23,7 @@ const gapUsMax = 30_000;
 const periodUs = 250_000;
 /** A period is a stall if it has lost this share of its time. */
 const stallShare = 1 / 3;
-/** However great the load is, a test run must end. */
+/** However great the load is, a run must end. */
 const paceMin = 0.2;
 
 /** Watches from its creation on. */
@@ -49,7 +49,7 @@ export class MachineWatch {
     this.#period = { sinceUs: this.#readUs, fromUs: Math.round(runUs()), stoppedUs: 0 };
   }
 
-  /** The time that the machine has given to the test run. It stands still during a stall, and is slow under overload. */
+  /** The time that the machine has given to the run. It stands still during a stall, and is slow under overload. */
   clockUs(): number {
     const nowUs = this.#machine.nowUs();
     const gapUs = nowUs - this.#readUs;

@@ -1,4 +1,4 @@
-/** The nodes' log files. Each test run replaces those of the one before. */
+/** The nodes' log files. Each run replaces those of the one before. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";

@@ -1,20 +1,20 @@
-/** Starts a program once before its test runs, to find out whether it acts in turns, and so can run in virtual time. */
+/** Starts a program once before its runs, to find out whether it acts in turns, and so can run in virtual time. */
 
 import { join } from "node:path";
 import { isReport } from "../../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../../device/node/turns.ts";
 import { count } from "../../base/words.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { namedAddresses } from "../programs/addresses.ts";
 import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
 import { EndlessTurn, NodeFailure, OutsideWorld, Runaway } from "../programs/failures.ts";
 import { initiator } from "../programs/process/host.ts";
 import { parseMessage } from "../programs/process/parse-message.ts";
-import { ProgramProcess } from "../programs/process/supervisor.ts";
+import { Supervisor } from "../programs/process/supervisor.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
-import type { TestTools } from "./execute.ts";
+import type { RunTools } from "./execute.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
@@ -22,7 +22,7 @@ const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
 /** How long the probe follows a start that takes virtual time. */
 const startMsMax = 2_000;
 
-type ProbeSettings = Pick<TestSettings, "bench" | "storedFormat">;
+type ProbeSettings = Pick<RunSettings, "bench" | "storedFormat">;
 
 /** The failure of a start; `isRefusal` if the offer of turns may be its cause. */
 type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };
@@ -31,7 +31,7 @@ type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };
 export async function findWhetherItKeepsTurns(
   command: ProgramCommand,
   settings: ProbeSettings,
-  tools: TestTools,
+  tools: RunTools,
 ): Promise<boolean> {
   const first = await probe(command, settings, tools, { offersTurns: true, allowance: forStart });
   if (typeof first === "boolean") return first;
@@ -51,7 +51,7 @@ export async function findWhetherItKeepsTurns(
 async function probe(
   command: ProgramCommand,
   settings: ProbeSettings,
-  { cleanup, logFolder }: TestTools,
+  { cleanup, logFolder }: RunTools,
   { offersTurns, allowance }: { readonly offersTurns: boolean; readonly allowance: Allowance },
 ): Promise<boolean | Failed> {
   const nodes = settings.bench.boards.map(({ name }) => name);
@@ -65,7 +65,7 @@ async function probe(
       }
     : command.environment;
   const probed = new DataDirectories(cleanup).commandFor(node, { ...command, environment });
-  const started: { process: ProgramProcess | null } = { process: null };
+  const started: { process: Supervisor | null } = { process: null };
   try {
     return await new Promise<boolean | Failed>((resolve, reject) => {
       let hasTurns = false;
@@ -99,7 +99,7 @@ async function probe(
         if (body.type === "turn") onTurn(body["wake"]);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
-      started.process = new ProgramProcess(node, probed, log, cleanup, { onLine, onFailure });
+      started.process = new Supervisor(node, probed, log, cleanup, { onLine, onFailure });
       started.process.setLimit(allowance, (overrun) =>
         hasAccepted ? lateTurn(start, overrun) : lateStart(node, overrun),
       );

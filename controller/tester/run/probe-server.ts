@@ -1,14 +1,14 @@
-/** Starts an HTTP server once before its test runs, to find out whether it can run in virtual time. */
+/** Starts an HTTP server once before its runs, to find out whether it can run in virtual time. */
 
 import { join } from "node:path";
 import { LogFile } from "../../bench/local/log-file.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
 import { isListening, localAddresses } from "../programs/local-ports.ts";
-import { ProgramProcess } from "../programs/process/supervisor.ts";
+import { Supervisor } from "../programs/process/supervisor.ts";
 import { forStart, lateServer } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
-import type { TestTools } from "./execute.ts";
+import type { RunTools } from "./execute.ts";
 
 const pollEveryMs = 50;
 
@@ -19,8 +19,8 @@ const pollEveryMs = 50;
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
-  settings: Pick<TestSettings, "bench" | "storedFormat">,
-  { cleanup, logFolder }: TestTools,
+  settings: Pick<RunSettings, "bench" | "storedFormat">,
+  { cleanup, logFolder }: RunTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
   const [{ name: node, port } = { name: "", port: 0 }] = addresses;
@@ -30,7 +30,7 @@ export async function findWhetherServerKeepsTurns(
   let stop: () => void = () => undefined;
   try {
     return await new Promise<boolean>((resolve, onFailure) => {
-      const server = new ProgramProcess(node, probed, log, cleanup, { onLine: () => resolve(true), onFailure });
+      const server = new Supervisor(node, probed, log, cleanup, { onLine: () => resolve(true), onFailure });
       const polls = setInterval(async () => (await isListening(port)) && resolve(false), pollEveryMs);
       server.setLimit(forStart, (overrun) => lateServer(node, overrun));
       stop = () => {

@@ -1,4 +1,4 @@
-/** What a test run of a learner's nodes recorded. */
+/** What a run of a learner's nodes recorded. */
 
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
@@ -16,8 +16,8 @@ import type { DiskStop } from "../world/disk/node-directory.ts";
 /** A line that a node wrote to standard error. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
 
-/** A finished test run. All times are microseconds since its start. */
-export type TestResult = {
+/** A finished run. All times are microseconds since its start. */
+export type RecordedRun = {
   readonly nodes: readonly string[];
   /** When the clients began; `null` if the nodes did not start. */
   readonly beganAtUs: number | null;

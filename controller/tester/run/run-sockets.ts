@@ -1,4 +1,4 @@
-/** Joins the simulated network to a test run: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
+/** Joins the simulated network to a run: the nodes' calls, their stops and starts, and the clients of HTTP servers. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../device/node/message.ts";
@@ -7,7 +7,7 @@ import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
 import { SimulatedClients } from "../clients/http/simulated-clients.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { serverPort } from "../programs/addresses.ts";
 import { NodeFailure, Runaway } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
@@ -15,7 +15,7 @@ import { isSocketCall } from "../world/sockets/socket-calls.ts";
 import { SocketNetwork } from "../world/sockets/socket-network.ts";
 import type { Traffic } from "../world/traffic.ts";
 
-/** The parts of a test run that its sockets use. */
+/** The parts of a run that its sockets use. */
 export type SocketParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;
@@ -29,11 +29,11 @@ export type SocketParts = {
 };
 
 /** Whether the nodes are HTTP servers in the simulated network. In real time, an adapter stands for each. */
-export function hasServers({ workload, isRealTime }: TestSettings): boolean {
+export function hasServers({ workload, isRealTime }: RunSettings): boolean {
   return workload.http !== undefined && !isRealTime;
 }
 
-/** The sockets of one test run. */
+/** The sockets of one run. */
 export class RunSockets {
   readonly #hasServers: boolean;
   readonly #parts: SocketParts;
@@ -42,7 +42,7 @@ export class RunSockets {
   /** By node, the TCP ports on which it has listened. */
   readonly #ports = new Map<string, Set<number>>();
 
-  constructor(settings: TestSettings, parts: SocketParts) {
+  constructor(settings: RunSettings, parts: SocketParts) {
     const { bench, latency } = settings;
     this.#hasServers = hasServers(settings);
     this.#parts = parts;

@@ -1,25 +1,25 @@
-/** Test runs in this process, for Adrift's own tests. */
+/** Runs in this process, for Adrift's own tests. */
 
 import type { Program } from "../../../device/node/index.ts";
 import type { ConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { meshBench } from "../plan/node-bench.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { workloads } from "../plan/workloads/index.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import { withGuard } from "../programs/modules/guard.ts";
-import { judgeTestRun } from "../verdict/judge.ts";
-import { TestDriver } from "./driver.ts";
-import { recordTestRun, startInProcess } from "./execute.ts";
+import { judgeRun } from "../verdict/judge.ts";
+import { RunDriver } from "./driver.ts";
+import { recordRun, startInProcess } from "./execute.ts";
 
 /** What differs from the usual settings. */
-export type Options = Partial<Omit<TestSettings, "workload">> & {
+export type Options = Partial<Omit<RunSettings, "workload">> & {
   readonly model?: ConsistencyModel;
   readonly promise?: BroadcastPromise;
 };
 
-/** For the demands of a test run that is judged without being run. */
+/** For the demands of a run that is judged without being run. */
 export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, scheduled: [] };
 
 /** Runs a program on three nodes in virtual time. */
@@ -27,14 +27,14 @@ export function tryProgram(name: WorkloadName, program: Program, options: Option
   return tryHosts(name, startInProcess(program), options);
 }
 
-/** Runs and judges a test run. */
+/** Runs and judges a run. */
 export async function tryHosts(
   name: WorkloadName,
   start: StartHost,
   { model, promise, ...options }: Options = {},
   isInterrupted = () => false,
 ) {
-  const settings: TestSettings = {
+  const settings: RunSettings = {
     workload: workloads[name],
     workloadSettings: {
       promise: promise ?? null,
@@ -57,6 +57,6 @@ export async function tryHosts(
     ...options,
   };
   const watcher = { onProgress: () => undefined, isInterrupted };
-  const result = await withGuard((guard) => recordTestRun(new TestDriver(settings, start, watcher, guard)));
-  return { ...judgeTestRun(result, { ...settings, availability: null }), result };
+  const result = await withGuard((guard) => recordRun(new RunDriver(settings, start, watcher, guard)));
+  return { ...judgeRun(result, { ...settings, availability: null }), result };
 }

@@ -6,7 +6,7 @@ import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import { meshBench } from "../plan/node-bench.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import { Interrupted } from "../programs/modules/guard.ts";
-import { testCaveats } from "../report/figures.ts";
+import { caveatsOf } from "../report/figures.ts";
 import { tryCase } from "../stages/in-process.ts";
 import { startInProcess } from "./execute.ts";
 import {
@@ -145,7 +145,7 @@ test("a finite exchange that noise multiplies is given up, without blame", async
 });
 
 test("a run whose virtual time hardly passes is given up, without blame", async () => {
-  // Without its ticks, the watch does not slow the test run's clock on a busy machine.
+  // Without its ticks, the watch does not slow the run's clock on a busy machine.
   vi.useFakeTimers({ toFake: ["setInterval", "clearInterval"] });
   onTestFinished(() => void vi.useRealTimers());
   let nowMs = 0;
@@ -195,7 +195,7 @@ test("a failure that does not end by itself is not shrunk", () => {
 
 test("a run without lost messages says that it shows nothing about cuts", async () => {
   const { result, ...judged } = await tryProgram("echo", answerWithRequest, { faults: ["partition"] });
-  const caveats = testCaveats({ result, judged, realTime: null, difference: null });
+  const caveats = caveatsOf({ result, judged, realTime: null, difference: null });
   expect(caveats.join()).toContain("this run shows nothing about cuts");
 });
 

@@ -1,4 +1,4 @@
-/** A test run: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
+/** A run: clients send requests to a learner's nodes, faults happen, and everything is recorded. */
 
 import { messageOf } from "../../../device/errors.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
@@ -12,7 +12,7 @@ import { Clients } from "../clients/clients.ts";
 import { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { predates, type TestSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import { DiskFaults } from "../world/disk/disk-faults.ts";
@@ -27,7 +27,7 @@ import { travelUs } from "../world/latency.ts";
 import { Liars } from "../world/liars.ts";
 import { scheduledNoise, Traffic } from "../world/traffic.ts";
 import type { DirectedSettings, Director } from "./director.ts";
-import type { TestResult } from "./result.ts";
+import type { RecordedRun } from "./result.ts";
 import { hasServers, RunSockets } from "./run-sockets.ts";
 
 /** How long a node may take to start. */
@@ -35,8 +35,8 @@ const startUsMax = 30_000_000;
 /** A process takes seconds for a run with more events than this. */
 const cheapEventsMax = 50_000;
 
-/** One test run. The caller advances the time of its world. */
-export class TestRun {
+/** One run. The caller advances the time of its world. */
+export class Run {
   readonly nodes: readonly string[];
   readonly world: NodeWorld;
   readonly load: Load;
@@ -48,7 +48,7 @@ export class TestRun {
   /** The latest turn that has begun. */
   turn: BegunTurn = { node: "", isFirst: true, message: null };
 
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #traffic: Traffic;
   readonly #sockets: RunSockets;
   readonly #flood: FloodWatch;
@@ -198,14 +198,14 @@ export class TestRun {
     }
   }
 
-  /** Ends the test run early. The open requests are recorded, since they may have had an effect. */
+  /** Ends the run early. The open requests are recorded, since they may have had an effect. */
   giveUp(): void {
     this.load.stop();
     this.#clients.giveUpAll();
   }
 
-  /** What was recorded, if the test run has not been interrupted and has not lagged. */
-  result(failure: NodeFailure | null): TestResult {
+  /** What was recorded, if the run has not been interrupted and has not lagged. */
+  result(failure: NodeFailure | null): RecordedRun {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;
     return {

@@ -9,7 +9,7 @@
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { hangPromise } from "../verdict/hangs.ts";
-import type { JudgedTestRun } from "../verdict/judge.ts";
+import type { JudgedRun } from "../verdict/judge.ts";
 import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
 
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
@@ -78,7 +78,7 @@ export class Shrinker {
 }
 
 /** The first broken promise. Requests that hang must have the same type, and a program must end with the same words. */
-function kindOfFailure({ promises }: JudgedTestRun): string | null {
+function kindOfFailure({ promises }: JudgedRun): string | null {
   const wrong = promises.find(({ verdict }) => verdict === "invalid");
   if (wrong === undefined) return null;
   if (wrong.name === hangPromise) return `${wrong.name} ${wrong.calls[0]?.request.type}`;
@@ -86,7 +86,7 @@ function kindOfFailure({ promises }: JudgedTestRun): string | null {
   return wrong.name === "program" ? wrong.reason.replaceAll(/\{.*|\S*\d\S*/gs, "") : wrong.name;
 }
 
-function shownCalls({ promises }: JudgedTestRun) {
+function shownCalls({ promises }: JudgedRun) {
   return promises.find(({ verdict }) => verdict === "invalid")?.calls ?? [];
 }
 

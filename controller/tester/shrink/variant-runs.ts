@@ -1,26 +1,26 @@
-/** Runs variants of a test run in virtual time: to decide whether a request hangs, and to make a failure small. */
+/** Runs variants of a run in virtual time: to decide whether a request hangs, and to make a failure small. */
 
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../clients/unanswered.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { OutsideWorld } from "../programs/failures.ts";
-import type { TestTools } from "../run/execute.ts";
+import type { RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
-import type { TestResult } from "../run/result.ts";
-import { judgeTestRun } from "../verdict/judge.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { judgeRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
 export type VariantParts = {
-  readonly settings: TestSettings;
-  readonly tools: TestTools;
+  readonly settings: RunSettings;
+  readonly tools: RunTools;
   /** How long it took. */
   readonly runMs: number;
-  runOne(settings: TestSettings, tools: TestTools): Promise<TestResult>;
+  runOne(settings: RunSettings, tools: RunTools): Promise<RecordedRun>;
   /** Called several times a second while a failure is shrunk, with the share of the time for that. */
   onShrinking(share: number, smallest: RunSize): void;
 };
@@ -84,7 +84,7 @@ function hasSameSize(one: VariantRun, other: VariantRun): boolean {
 async function runVariant(
   variant: Variant,
   parts: VariantParts,
-  watcher: TestTools["watcher"],
+  watcher: RunTools["watcher"],
 ): Promise<VariantRun | null> {
   const { cleanup, logFolder } = parts.tools;
   restoreLogs(logFolder, []);
@@ -93,7 +93,7 @@ async function runVariant(
     const result = withUndeliveredFailed(await parts.runOne(settings, { cleanup, logFolder, watcher }));
     const workloadSettings = { ...settings.workloadSettings, checkMsMax };
     // Among few requests, even a correct program may miss a share of answers.
-    const judged = judgeTestRun(result, { ...settings, workloadSettings, availability: null });
+    const judged = judgeRun(result, { ...settings, workloadSettings, availability: null });
     // Nor need each type of request succeed.
     const promises = judged.promises.filter(({ name, verdict }) => name !== "answers" || verdict !== "unknown");
     return { result: { ...result, drawn: variant.drawn }, judged: { ...judged, promises }, variant };

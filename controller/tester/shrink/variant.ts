@@ -6,10 +6,10 @@ import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import type { DrawnEntry } from "../plan/faults/kinds.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { Slot } from "../plan/workloads/workload.ts";
-import type { TestResult } from "../run/result.ts";
-import type { JudgedTestRun } from "../verdict/judge.ts";
+import type { RecordedRun } from "../run/result.ts";
+import type { JudgedRun } from "../verdict/judge.ts";
 
 /** What differs from the original run. Times count from the clients' start. */
 export type Variant = {
@@ -20,7 +20,7 @@ export type Variant = {
 };
 
 /** A judged run. `variant` is missing for the original one. */
-export type VariantRun = { readonly result: TestResult; readonly judged: JudgedTestRun; readonly variant?: Variant };
+export type VariantRun = { readonly result: RecordedRun; readonly judged: JudgedRun; readonly variant?: Variant };
 
 /** How a reported run was derived from that of its seed, and the size of that one. */
 export type Shrunk = { readonly variant: Variant; readonly from: RunSize };
@@ -31,7 +31,7 @@ export type RunSize = { readonly requests: number; readonly faults: number };
 const secondUs = 1_000_000;
 
 /** The settings that run a variant. Its faults are parsed as an experiment, so `faults.yaml` repeats them exactly. */
-export function settingsOfVariant<Settings extends Omit<TestSettings, "seed" | "isRealTime">>(
+export function settingsOfVariant<Settings extends Omit<RunSettings, "seed" | "isRealTime">>(
   original: Settings,
   { durationUs, drawn, slots }: Variant,
 ): Settings {
@@ -71,7 +71,7 @@ export function withEarlyEnd(variant: Variant): Variant {
 }
 
 /** How many requests and faults a run had. */
-export function sizeOf({ calls, faults }: TestResult): RunSize {
+export function sizeOf({ calls, faults }: RecordedRun): RunSize {
   return { requests: calls.length, faults: faults.length };
 }
 

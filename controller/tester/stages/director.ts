@@ -5,7 +5,7 @@ import type { Flight, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import { predates, type TestSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import { isLaterStage } from "../plan/stage-names.ts";
 import {
   type LaterVerb,
@@ -57,7 +57,7 @@ export class StageDirector implements Director {
   #script: Waiting | null = null;
   #wake: Ticket = noTicket;
 
-  constructor(settings: TestSettings, stageCase: StageCase, parts: DirectorParts) {
+  constructor(settings: RunSettings, stageCase: StageCase, parts: DirectorParts) {
     const { bench, isRealTime } = settings;
     const { world, traffic, random } = parts;
     const story = new StageStory(world);

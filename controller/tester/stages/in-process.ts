@@ -10,9 +10,9 @@ import type { StageCase } from "../plan/stage-schedule.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import type { DirectedSettings } from "../run/director.ts";
-import type { TestResult } from "../run/result.ts";
-import { TestRun } from "../run/run.ts";
-import { judgeTestRun } from "../verdict/judge.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { Run } from "../run/run.ts";
+import { judgeRun } from "../verdict/judge.ts";
 import type { StoryStep } from "../verdict/raft-story.ts";
 import { StageDirector } from "./director.ts";
 import { casesOfStage } from "./schedules/plots.ts";
@@ -30,7 +30,7 @@ export type StageFailure = {
   /** The rule of Figure 2 that was probably broken; `null` for an error of the program. */
   readonly rule: string | null;
   readonly story: readonly StoryStep[];
-  readonly result: TestResult;
+  readonly result: RecordedRun;
   readonly violation: RaftViolation | null;
 };
 
@@ -51,7 +51,7 @@ export function tryCase(program: Program, stageCase: StageCase, { shrinks = fals
   return failureOf(shrinks && run.judged.verdict === "invalid" ? runAll(program, shrink(run, unlimited)) : run);
 }
 
-/** The settings of a test run that runs a case. `names` replace `n0`, `n1`, …. */
+/** The settings of a run that runs a case. `names` replace `n0`, `n1`, …. */
 export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): DirectedSettings {
   const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   return {
@@ -77,38 +77,38 @@ export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?:
   };
 }
 
-/** Executes a test run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
+/** Executes a run to its end. `guard` calls its argument, and may interrupt it with a `NodeFailure`. */
 export function runInProcess(
   settings: DirectedSettings,
   program: Program,
-  guard = (run: () => void, _testRun: TestRun) => run(),
-): TestResult {
+  guard = (advance: () => void, _run: Run) => advance(),
+): RecordedRun {
   const startProgram = hostOf(program);
   const started: string[] = [];
-  const testRun = new TestRun(settings, (start) => {
+  const run = new Run(settings, (start) => {
     started.push(start.id);
     return startProgram(start);
   });
-  const { world, load } = testRun;
+  const { world, load } = run;
   try {
     guard(() => {
       while (!load.isOver) {
-        for (const node of started.splice(0)) testRun.isReady(node);
+        for (const node of started.splice(0)) run.isReady(node);
         world.runUntil(world.nowUs + sliceUs);
-        testRun.examine();
+        run.examine();
       }
-    }, testRun);
+    }, run);
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
-    return testRun.result(error);
+    return run.result(error);
   }
-  return testRun.result(null);
+  return run.result(null);
 }
 
 function runCase(program: Program, stageCase: StageCase): StageRun {
   const settings = stageSettings(stageCase, false);
   const result = runInProcess(settings, program);
-  return { stageCase, result, judged: judgeTestRun(result, { ...settings, availability: null }) };
+  return { stageCase, result, judged: judgeRun(result, { ...settings, availability: null }) };
 }
 
 function runAll<Result>(program: Program, searching: Search<Result>): Result {

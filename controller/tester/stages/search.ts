@@ -1,11 +1,11 @@
 /** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
 
 import { type StageCase, scheduleOf, wordsOf } from "../plan/stage-schedule.ts";
-import type { TestResult } from "../run/result.ts";
-import type { JudgedTestRun } from "../verdict/judge.ts";
+import type { RecordedRun } from "../run/result.ts";
+import type { JudgedRun } from "../verdict/judge.ts";
 
 /** A run of a case. */
-export type StageRun = { readonly stageCase: StageCase; readonly result: TestResult; readonly judged: JudgedTestRun };
+export type StageRun = { readonly stageCase: StageCase; readonly result: RecordedRun; readonly judged: JudgedRun };
 
 /** Yields the cases to run, and receives their runs. */
 export type Search<Result> = Generator<StageCase, Result, StageRun>;
@@ -75,6 +75,6 @@ export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shr
 }
 
 /** The first broken property of Raft, or else the name of the first broken promise. */
-export function propertyOf({ violation, promises }: JudgedTestRun): string | undefined {
+export function propertyOf({ violation, promises }: JudgedRun): string | undefined {
   return violation?.property ?? promises.find(({ verdict }) => verdict === "invalid")?.name;
 }

@@ -2,23 +2,23 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { StageCase } from "../plan/stage-schedule.ts";
 import { withGuard } from "../programs/modules/guard.ts";
 import { Transcript } from "../programs/process/transcript.ts";
 import type { DirectedSettings } from "../run/director.ts";
 import { runGuarded } from "../run/driver.ts";
-import { type NodeProgram, runTest, type TestTools } from "../run/execute.ts";
+import { executeRun, type NodeProgram, type RunTools } from "../run/execute.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
-import type { TestResult } from "../run/result.ts";
-import { judgeTestRun } from "../verdict/judge.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { judgeRun } from "../verdict/judge.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
 import { casesForCalls, casesOfStage, drawnCase } from "./schedules/plots.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */
-export type StagePlan = Pick<TestSettings, "storedFormat"> & {
+export type StagePlan = Pick<RunSettings, "storedFormat"> & {
   readonly name: StageName;
   /** Default: as many nodes as each schedule needs. */
   readonly nodes: readonly string[] | undefined;
@@ -46,9 +46,9 @@ const shrinkMsMax = { virtual: 20_000, real: 60_000 };
 export async function runStage(
   plan: StagePlan,
   program: NodeProgram,
-  tools: TestTools,
+  tools: RunTools,
   watcher: StageWatcher,
-): Promise<SearchResult & { readonly again: TestResult | null }> {
+): Promise<SearchResult & { readonly again: RecordedRun | null }> {
   const isRealTime = program.kind === "command" && !program.keepsTurns;
   const folder = tools.logFolder;
   const logsOf = new WeakMap<StageRun, NodeLogs>();
@@ -64,8 +64,8 @@ export async function runStage(
     const transcript = plan.onTranscript && new Transcript();
     const result = await (program.kind === "module"
       ? runModule(settings, program.program, tools)
-      : runTest(settings, program, { ...tools, transcript }));
-    const run = { stageCase, result, judged: judgeTestRun(result, { ...settings, availability: null }) };
+      : executeRun(settings, program, { ...tools, transcript }));
+    const run = { stageCase, result, judged: judgeRun(result, { ...settings, availability: null }) };
     if (transcript !== undefined) transcripts.set(run, transcript);
     logsOf.set(run, readLogs(folder));
     return run;
@@ -125,14 +125,14 @@ function casesOf(
 }
 
 /** Runs a program as the labs do, so that a case has the same result in both. */
-async function runModule(settings: DirectedSettings, program: Program, { watcher }: TestTools): Promise<TestResult> {
+async function runModule(settings: DirectedSettings, program: Program, { watcher }: RunTools): Promise<RecordedRun> {
   // Signals are handled between turns of the event loop.
   await new Promise((resolve) => setImmediate(resolve));
   watcher.onProgress(0);
   let interrupted = watcher.isInterrupted();
   const result = await withGuard((guard) =>
-    runInProcess(settings, program, (run, testRun) => {
-      if (!runGuarded(guard, testRun, run)) interrupted = true;
+    runInProcess(settings, program, (advance, run) => {
+      if (!runGuarded(guard, run, advance)) interrupted = true;
     }),
   );
   return { ...result, interrupted };

@@ -1,12 +1,12 @@
-/** The messages and latencies of a test run, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
+/** The messages and latencies of a run, with Maelstrom's definitions, by which the Gossip Glomers are graded. */
 
 import { isClient } from "../clients/clients.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { type StableElement, stableElements } from "./stable-latency.ts";
 
-/** What a test run's operations cost. */
-export type TestCosts = {
+/** What a run's operations cost. */
+export type RunCosts = {
   /** The messages of nodes and services, also lost ones: Maelstrom's `:servers`. */
   readonly serverMessages: number;
   /** Those, and the messages from and to clients: Maelstrom's `:all`. */
@@ -17,8 +17,8 @@ export type TestCosts = {
   readonly stable: readonly StableElement[];
 };
 
-/** Measures a test run. */
-export function measureTestRun({ calls, events }: TestResult, workload: Workload): TestCosts {
+/** Measures a run. */
+export function measureRun({ calls, events }: RecordedRun, workload: Workload): RunCosts {
   const messages = events.filter((event) => event.kind === "message");
   // As in Maelstrom, a request that a node forwards under the client's name counts as the client's.
   const ofServers = messages.filter(({ message: { src, dest } }) => !isClient(src) && !isClient(dest));

@@ -1,7 +1,7 @@
 /** A fault counts only if it has reached the program. */
 
 import { expect, test } from "vitest";
-import { testEvidence } from "../report/evidence.ts";
+import { evidenceOf } from "../report/evidence.ts";
 import { judgeFaults } from "./faults.ts";
 
 const lostMessage = { kind: "message", atUs: 1, by: "n0", message: { dest: "n1" }, lost: "cut" };
@@ -35,7 +35,7 @@ test("the faults of an experiment count as named", () => {
 test("with all faults, the escaped ones are listed as not tried, and a power cut counts as a crash", () => {
   const result = resultWith(["partition", "power-cut", "pause"], ["connections", "unfollowed files"]);
   expect(judgeFaults({ faults: [], hasAllFaults: true }, result)).toEqual([]);
-  const { faults, untried } = testEvidence(result);
+  const { faults, untried } = evidenceOf(result);
   expect(faults).toEqual({ crash: 1, pause: 1 });
   expect(untried).toEqual(expect.arrayContaining(["partition", "power-cut"]));
 });
@@ -49,7 +49,7 @@ test("a node with nothing to send or to flush has passed its faults", () => {
 test("a lost message is evidence despite a socket, but not if the nodes connect to each other", () => {
   const asked = { faults: ["partition"] };
   const withSocket = resultWith(asked.faults, ["sockets"], [lostMessage]);
-  expect([judgeFaults(asked, withSocket), testEvidence(withSocket).effects]).toEqual([[], { messagesLostAtCuts: 1 }]);
+  expect([judgeFaults(asked, withSocket), evidenceOf(withSocket).effects]).toEqual([[], { messagesLostAtCuts: 1 }]);
   expect(judgeFaults(asked, resultWith(asked.faults, ["connections"], [lostMessage]))).toMatchObject([
     { verdict: "unknown" },
   ]);

@@ -1,5 +1,5 @@
 /**
- * Whether the faults of a test run have reached the program, on any bench.
+ * Whether the faults of a run have reached the program, on any bench.
  *
  * A fault counts unless the program has a way around it: a bench cuts only the messages that it carries, and loses only the writes
  * that it sees. A program that has nothing to send or to flush needs no such way, and has passed the fault.
@@ -9,10 +9,10 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
 import type { IdleFault, NodeFault } from "../plan/faults/kinds.ts";
 import type { Bypass } from "../programs/bypass.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
-type Recorded = Pick<TestResult, "faults" | "bypasses" | "events" | "nodes">;
+type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes">;
 
 const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
 const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
@@ -101,7 +101,7 @@ export type FaultEffects = {
 };
 
 /** Counts the effects of the faults that count. */
-export function faultEffects(result: Recorded & Pick<TestResult, "diskStops" | "hasNetwork">): FaultEffects {
+export function faultEffects(result: Recorded & Pick<RecordedRun, "diskStops" | "hasNetwork">): FaultEffects {
   const faults = reachedFaults(result);
   const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
   const noises = faults.filter(({ kind }) => kind === "noise");

@@ -1,8 +1,8 @@
-/** Whether a test run of a learner's nodes had the faults that it was asked for. */
+/** Whether a run of a learner's nodes had the faults that it was asked for. */
 
 import { type Judged, kept } from "../../check/workloads/calls.ts";
 import type { IdleFault, NodeFaultKind } from "../plan/faults/kinds.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { nemesisKind, unreachedKinds } from "./fault-reach.ts";
 
 /** The faults of `--nemesis`. */
@@ -28,7 +28,7 @@ export function unreachedSentence({ kind, why }: IdleFault): string {
 }
 
 /** An undecided promise if a named fault did not happen or did not reach the program, a remark if one run is too short for all kinds, and otherwise nothing. */
-export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: TestResult): readonly Judged[] {
+export function judgeFaults({ faults: kinds, hasAllFaults }: AskedFaults, result: RecordedRun): readonly Judged[] {
   const tried = kindsTried(result);
   const untried: readonly string[] = kinds.filter((kind) => !tried.has(kind));
   const missed = (result.idleFaults ?? []).filter(({ kind, line }) => line !== undefined || untried.includes(kind));

@@ -6,14 +6,14 @@ import { broken, type Call, type Judged } from "../../check/workloads/calls.ts";
 import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { bodyOf, findHang } from "../clients/unanswered.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
 
 /** The name of the promise that no request hangs. */
 export const hangPromise = "liveness";
 
 /** A broken promise if a request hangs, and otherwise none. */
-export function judgeHangs(result: TestResult, workload: Workload, stalls: MachineStalls): readonly Judged[] {
+export function judgeHangs(result: RecordedRun, workload: Workload, stalls: MachineStalls): readonly Judged[] {
   const hang = findHang(result, workload);
   // The programs die at the end of the run, so the last event shows whether the wait was complete.
   if (hang === null || hang.untilUs > (result.events.at(-1)?.atUs ?? 0)) return [];

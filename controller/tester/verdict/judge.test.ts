@@ -1,9 +1,9 @@
 import { expect, test } from "vitest";
 import type { Call } from "../../check/workloads/calls.ts";
 import { echo } from "../plan/workloads/identity.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { noFaults } from "../run/run.fixture.ts";
-import { judgeTestRun } from "./judge.ts";
+import { judgeRun } from "./judge.ts";
 
 const unanswered: Call = {
   client: "c1",
@@ -16,8 +16,8 @@ const unanswered: Call = {
   isFinal: false,
 };
 
-function judge(changes: Partial<TestResult>) {
-  const result: TestResult = {
+function judge(changes: Partial<RecordedRun>) {
+  const result: RecordedRun = {
     nodes: ["n0"],
     beganAtUs: 0,
     calls: [unanswered],
@@ -38,15 +38,15 @@ function judge(changes: Partial<TestResult>) {
     writesPerKeyMax: 1,
     transactionLengthMax: 1,
   } as const;
-  return judgeTestRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null });
+  return judgeRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null });
 }
 
-test("given no answer to any request, then the test run is invalid; if it was stopped early, it is undecided", () => {
+test("given no answer to any request, then the run is invalid; if it was stopped early, it is undecided", () => {
   expect(judge({}).verdict).toBe("invalid");
   expect(judge({ interrupted: true }).verdict).toBe("unknown");
 });
 
-test("given stops at file operations and no answer, then the test run is undecided, also if no fault was drawn", () => {
+test("given stops at file operations and no answer, then the run is undecided, also if no fault was drawn", () => {
   const faults = [{ kind: "crash", text: "n0 is killed.", endText: "n0 starts again.", fromUs: 0, toUs: 50_000 }];
   expect(judge({ faults }).verdict).toBe("invalid");
   expect(judge({ faults, hasFileStops: true }).verdict).toBe("unknown");

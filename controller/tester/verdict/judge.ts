@@ -1,4 +1,4 @@
-/** Judges a test run of a learner's nodes, and finds the messages that explain what went wrong. */
+/** Judges a run of a learner's nodes, and finds the messages that explain what went wrong. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
@@ -17,7 +17,7 @@ import { isLaterStage, stageNames } from "../plan/stage-names.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { extraField, settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";
@@ -26,8 +26,8 @@ import { judgeWithLosses } from "./losses.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
 
-/** The requirements that a test run must meet. */
-export type TestDemands = AskedFaults & {
+/** The requirements that a run must meet. */
+export type RunDemands = AskedFaults & {
   readonly workload: Workload;
   readonly workloadSettings: WorkloadSettings;
   /** The fraction of requests that must succeed; `null` for any. */
@@ -35,8 +35,8 @@ export type TestDemands = AskedFaults & {
   readonly network?: ServerSettings | undefined;
 };
 
-/** The judgement of a test run. */
-export type JudgedTestRun = {
+/** The judgement of a run. */
+export type JudgedRun = {
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
   /** How many acknowledged writes no final read shows. Missing unless a node has answered all final reads. */
@@ -54,8 +54,8 @@ export type JudgedTestRun = {
 /** A stage waits at least this long for progress. */
 const progressUs = 20_000_000;
 
-/** Judges all calls and reports of a test run. */
-export function judgeTestRun(result: TestResult, demands: TestDemands): JudgedTestRun {
+/** Judges all calls and reports of a run. */
+export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const { nodes, events, failure, calls, interrupted, stage, benchFailure } = result;
   if (benchFailure !== undefined) {
     // A missing call or report can make a correct program look wrong.
@@ -106,7 +106,7 @@ export function judgeTestRun(result: TestResult, demands: TestDemands): JudgedTe
 }
 
 /** No promise if the nodes report nothing, and none that is kept if the program failed. */
-function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: TestResult): Judged[] {
+function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | null, result: RecordedRun): Judged[] {
   if (violation !== null) {
     const { property, atUs, problem } = violation;
     return [broken("raft", `"${capitalized(property)}" is broken at ${seconds(atUs)}: ${problem}`, [])];
@@ -121,8 +121,8 @@ function judgeRaft(checked: CheckedReports | null, violation: RaftViolation | nu
 
 /** If the program failed, nothing is said about its answers, since all else follows from that. */
 function judgeCalls(
-  result: TestResult,
-  demands: TestDemands,
+  result: RecordedRun,
+  demands: RunDemands,
   isWhole: boolean,
   stalls: MachineStalls,
   losses: Losses | undefined,
@@ -157,7 +157,7 @@ function judgeCalls(
 
 /** Nodes that never answer again may have lost anything. */
 function judgeRecovery(
-  { recovery, hasNetwork }: TestResult,
+  { recovery, hasNetwork }: RecordedRun,
   isDemanded: boolean,
   stalls: MachineStalls,
 ): readonly Judged[] {
@@ -173,14 +173,14 @@ function judgeRecovery(
 }
 
 /** Messages that piled up during a stall look like a flood. */
-function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: TestResult, stalls: MachineStalls): Judged {
+function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: RecordedRun, stalls: MachineStalls): Judged {
   const judged = broken("program", message, []);
   const endUs = events.at(-1)?.atUs ?? 0;
   return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
 }
 
 /** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
-function excuseIfOverdue(judged: Judged, { calls, recovery }: TestResult, stalls: MachineStalls): Judged {
+function excuseIfOverdue(judged: Judged, { calls, recovery }: RecordedRun, stalls: MachineStalls): Judged {
   if (judged.isOverdue !== true) return judged;
   const finals = calls.filter(({ isFinal }) => isFinal);
   const { fromUs } = spanOf(finals);
@@ -201,7 +201,7 @@ function errorText(answer: Body | null, { http }: Workload): string {
   return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
 }
 
-/** Checks that each type of request succeeded at least once. If one did not, a test run that may have been too short is undecided. */
+/** Checks that each type of request succeeded at least once. If one did not, a run that may have been too short is undecided. */
 function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
@@ -259,8 +259,8 @@ const storyLinesMax = 24;
 /** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
 function explain(
   { calls, about }: Judged,
-  { events, nodes, hasNetwork }: TestResult,
-): Pick<JudgedTestRun, "story" | "advice"> {
+  { events, nodes, hasNetwork }: RecordedRun,
+): Pick<JudgedRun, "story" | "advice"> {
   const flights = events.filter((event) => event.kind === "message");
   const shown = new Set<Flight>();
   const exchanges: Exchange[] = [];
@@ -316,7 +316,7 @@ function adviceFor(
   element: string,
   hadItself: boolean,
   carriers: readonly Flight[],
-  events: TestResult["events"],
+  events: RecordedRun["events"],
 ): string {
   const [first] = carriers;
   if (hadItself && events.some((event) => event.kind === "dies" && event.node === node)) {

@@ -7,7 +7,7 @@ import { testDocument } from "../report/document.ts";
 import { renderTestReport } from "../report/html.ts";
 import { testText } from "../report/text.ts";
 import { tryProgram } from "../run/run.fixture.ts";
-import { measureTestRun } from "./costs.ts";
+import { measureRun } from "./costs.ts";
 
 const error = (code) => ({ type: "error", code });
 const valuesOf = (log, key = null) => log.filter(([each]) => each === key).map(([, value]) => value);
@@ -147,7 +147,7 @@ test("a weak model may order a write before an earlier one at another node", () 
 
 test("without a network the model decides, and every output has the count", async () => {
   const { result, ...judged } = await run("txn-list-append", { lost: 9, network: undefined });
-  const costs = measureTestRun(result, workloads["txn-list-append"]);
+  const costs = measureRun(result, workloads["txn-list-append"]);
   const testRun = { result, judged, costs, runs: 1, realTime: null, difference: null };
   expect(testDocument(testRun)).toMatchObject({ verdict: "valid", lostWrites: 9 });
   expect(testText(testRun, { columns: 100, paint: (_, text) => text })).toMatch(/^.*VALID.*lack 9 acknowledged writes/);

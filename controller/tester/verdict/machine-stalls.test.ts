@@ -4,9 +4,9 @@ import type { Call } from "../../check/workloads/calls.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { workloads } from "../plan/workloads/index.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 import { noFaults } from "../run/run.fixture.ts";
-import { judgeTestRun } from "./judge.ts";
+import { judgeRun } from "./judge.ts";
 
 const second = 1_000_000;
 const finalAt = 30;
@@ -29,12 +29,12 @@ function stall(from: number, to: number, lost = to - from): MachineStall {
   return { fromUs: from * second, toUs: to * second, lostUs: lost * second };
 }
 
-function verdictOn(name: WorkloadName, given: Partial<TestResult>, ...stalls: MachineStall[]): string {
+function verdictOn(name: WorkloadName, given: Partial<RecordedRun>, ...stalls: MachineStall[]): string {
   const empty = { calls: [], unsentRequests: 0, events: [], faults: [], failure: null, fingerprint: "" };
   const result = { nodes: ["n0"], beganAtUs: 0, interrupted: false, lagUs: 0, ...empty, ...given, stalls };
   const sizes = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   const workloadSettings = { promise: null, topology: "grid", consistencyModels: [], ...sizes } as const;
-  return judgeTestRun(result, { ...noFaults, workload: workloads[name], workloadSettings, availability: null }).verdict;
+  return judgeRun(result, { ...noFaults, workload: workloads[name], workloadSettings, availability: null }).verdict;
 }
 
 const echo = (at: number, answer: string | null) =>
@@ -55,7 +55,7 @@ const stageCase = { stage: "elect", seed: 1, nodeCount: 1, schedule: "none" } as
 const failure = { message: "Too many messages.", lastErrors: [] };
 
 describe("what did not happen in time is undecided after a stall, but invalid if the stall was elsewhere", () => {
-  test.each<[string, WorkloadName, Partial<TestResult>, MachineStall]>([
+  test.each<[string, WorkloadName, Partial<RecordedRun>, MachineStall]>([
     ["a request times out", "echo", { calls: [echo(1, "a"), echo(2, null)] }, stall(3, 4)],
     ["no request is answered", "unique-ids", { calls: [call(1, { type: "generate" }, null)] }, stall(1, 6)],
     ["a final read times out", "g-set", endingWith(null, { value: [] }), stall(31, 32)],
@@ -75,7 +75,7 @@ describe("what did not happen in time is undecided after a stall, but invalid if
   });
 });
 
-test.each<[string, WorkloadName, Partial<TestResult>]>([
+test.each<[string, WorkloadName, Partial<RecordedRun>]>([
   ["a wrong echo beside a timeout", "echo", { calls: [echo(1, "b"), echo(2, null)] }],
   ["an invented element in the end", "g-set", endingWith({ value: [1, 2] }, { value: [] })],
   ["an addition that is counted twice", "g-counter", endingWith({ value: 2 }, { value: 0 })],
@@ -84,7 +84,7 @@ test.each<[string, WorkloadName, Partial<TestResult>]>([
   expect(verdictOn(name, result, stall(0, 40))).toBe("invalid");
 });
 
-test("a stall that the test run's clock has skipped leaves the nodes their quiet time, but a steady loss does not", () => {
+test("a stall that the run's clock has skipped leaves the nodes their quiet time, but a steady loss does not", () => {
   const lost = endingWith({ value: [] }, { value: [] });
   expect(verdictOn("g-set", lost, stall(25, 25, 7))).toBe("invalid");
   expect(verdictOn("g-set", lost, ...[21, 23, 25, 27].map((at) => stall(at, at, 0.1)))).toBe("invalid");

@@ -6,7 +6,7 @@ import { count } from "../../base/words.ts";
 import { answerText, commandText } from "../../check/raft/commands.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import { type Call, endOf } from "../../check/workloads/calls.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 
 /** Something that happened, since the start of the nodes. `report` is the one that the step describes. */
 export type StoryStep = { readonly atUs: number; readonly text: string; readonly report?: RaftReport };
@@ -19,7 +19,7 @@ const kept = { first: 6, last: 12, wholeStage: 50 };
 
 /** The faults and leaders up to the violation, with the reports or the calls that show it. */
 export function raftStory(
-  result: TestResult,
+  result: RecordedRun,
   violation: RaftViolation | null,
   calls: readonly Call[],
 ): readonly StoryStep[] {
@@ -75,7 +75,7 @@ export function foldRequests(steps: readonly StoryStep[]): readonly StoryStep[] 
   });
 }
 
-function backgroundOf({ faults, events }: TestResult): readonly StoryStep[] {
+function backgroundOf({ faults, events }: RecordedRun): readonly StoryStep[] {
   const leaders = events.flatMap((event) =>
     event.kind === "report" && event.report.type === "raft_role" && event.report.role === "leader"
       ? [stepOf(event)]

@@ -2,13 +2,13 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import type { TestResult } from "../run/result.ts";
+import type { RecordedRun } from "../run/result.ts";
 
 /**
  * The result in which these calls have the outcome `fail`. A client cannot decide that when it gives up, since a request
  * that waits for a starting or paused node may still be delivered.
  */
-export function withUndeliveredFailed(result: TestResult): TestResult {
+export function withUndeliveredFailed(result: RecordedRun): RecordedRun {
   const { calls, faults } = result;
   // A liar takes its false numbers from all requests, delivered or not.
   if (calls.every(({ answer }) => answer !== null) || faults.some(({ kind }) => kind === "lie")) return result;
@@ -19,7 +19,7 @@ export function withUndeliveredFailed(result: TestResult): TestResult {
 }
 
 /** Boards only infer the other losses, and their pauses have no exact times. */
-function undeliveredMessages({ events, isVirtualTime }: TestResult): readonly Flight[] {
+function undeliveredMessages({ events, isVirtualTime }: RecordedRun): readonly Flight[] {
   const flights = events.filter((event) => event.kind === "message");
   if (isVirtualTime !== true) return flights.filter(({ lost }) => lost === "dead receiver");
   const fatal = fatalPauses(events);
@@ -33,7 +33,7 @@ function undeliveredMessages({ events, isVirtualTime }: TestResult): readonly Fl
 type Pause = { readonly node: string; readonly fromUs: number; readonly toUs: number };
 
 /** The pauses that ended with the node's death, so that it never read what arrived in them. */
-function fatalPauses(events: TestResult["events"]): readonly Pause[] {
+function fatalPauses(events: RecordedRun["events"]): readonly Pause[] {
   const pausedUs = new Map<string, number>();
   const pauses: Pause[] = [];
   for (const event of events) {

@@ -1,10 +1,10 @@
-/** Ends a test run whose nodes send without end. It counts messages in the test run's time, so the machine's speed does not matter. */
+/** Ends a run whose nodes send without end. It counts messages in the run's time, so the machine's speed does not matter. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { grouped } from "../../base/words.ts";
-import { predates, type TestSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import { Runaway } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
 
@@ -30,7 +30,7 @@ export class AmplifiedFlood extends Flood {}
 /** For this long after a duplicate, a burst between nodes may be its effect. */
 const amplifiedUs = secondUs;
 
-/** Counts everything that the nodes of one test run send. */
+/** Counts everything that the nodes of one run send. */
 export class FloodWatch {
   readonly #nodes: readonly string[];
   readonly #limits: { readonly [Kind in "nodes" | "bouncing" | "services" | "clients" | "reports"]: RateLimit };
@@ -40,7 +40,7 @@ export class FloodWatch {
   readonly #receivedHops = new Map<string, number>();
   readonly #ignoresDuplicates: boolean;
 
-  constructor(settings: TestSettings) {
+  constructor(settings: RunSettings) {
     const { bench, requestsPerSecond } = settings;
     this.#ignoresDuplicates = predates(8, settings);
     const { length } = bench.boards;

@@ -3,7 +3,7 @@
 import type { Random } from "../../../device/random.ts";
 import type { Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { NoiseSettings } from "../../base/bench-action.ts";
-import type { TestSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import type { Liars } from "./liars.ts";
 
 /** A probability, as numerator and denominator. */
@@ -17,7 +17,7 @@ export type Noise = {
   readonly lateUsMax: number;
 };
 
-/** What affects the messages of a test run. */
+/** What affects the messages of a run. */
 export type TrafficConditions = {
   readonly random: Random;
   readonly liars: Liars;
@@ -28,7 +28,7 @@ export type TrafficConditions = {
   onDuplicate(): void;
 };
 
-/** Sends the messages of one test run on their way. */
+/** Sends the messages of one run on their way. */
 export class Traffic {
   readonly #world: NodeWorld;
   readonly #nodes: readonly string[];
@@ -39,7 +39,7 @@ export class Traffic {
   /** The senders and receivers between which all messages are lost, where no cut of cables could do that. */
   readonly #withheld = new Set<string>();
 
-  constructor({ bench }: TestSettings, world: NodeWorld, conditions: TrafficConditions) {
+  constructor({ bench }: RunSettings, world: NodeWorld, conditions: TrafficConditions) {
     this.#world = world;
     this.#nodes = bench.boards.map(({ name }) => name);
     this.#conditions = conditions;

@@ -1,4 +1,4 @@
-/** The agent that runs a learner's program on a board, for one test run. */
+/** The agent that runs a learner's program on a board, for one run. */
 
 import { readFileSync, realpathSync } from "node:fs";
 import { totalmem } from "node:os";

@@ -5,7 +5,7 @@ import { type HttpRequest, httpTypeOf } from "../../../check/workloads/http-call
 import type { NodeFailure } from "../../programs/failures.ts";
 import { isListening } from "../../programs/local-ports.ts";
 import { ProcessHost } from "../../programs/process/host.ts";
-import { ProgramProcess } from "../../programs/process/supervisor.ts";
+import { Supervisor } from "../../programs/process/supervisor.ts";
 import { withAdapter } from "./adapter.ts";
 import { refusedAnswer, resetAnswer, responseBytesMax, unreadableAnswer } from "./exchange.ts";
 
@@ -50,7 +50,7 @@ async function withServer(work: (server: Server) => Promise<void>): Promise<void
     const failure = new Promise<NodeFailure>((resolve) => {
       onFailure = resolve;
     });
-    const node = new ProgramProcess("n0", adapter, { follow: () => undefined }, cleanup, { onLine, onFailure });
+    const node = new Supervisor("n0", adapter, { follow: () => undefined }, cleanup, { onLine, onFailure });
     const send = (body: Body): Promise<Body> =>
       new Promise((resolve) => {
         node.send(JSON.stringify({ src: "c1", dest: "n0", body: { ...body, msg_id: waiting.length } }));

@@ -1,4 +1,4 @@
-/** Turns the requests of a test run's clients into HTTP over the simulated network, and the responses into their answers. */
+/** Turns the requests of a run's clients into HTTP over the simulated network, and the responses into their answers. */
 
 import type { Body, Message } from "../../../../device/node/message.ts";
 import type { StreamEvent } from "../../../../device/program/protocol/sockets.ts";

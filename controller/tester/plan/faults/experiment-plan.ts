@@ -12,7 +12,7 @@ import { Roles } from "../../../experiment/roles.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { Planner } from "../../../experiment/separation.ts";
 import { type Lack, Targets } from "../../../experiment/targets.ts";
-import { predates, type TestSettings } from "../settings.ts";
+import { predates, type RunSettings } from "../settings.ts";
 import type { IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
@@ -25,12 +25,12 @@ const leaderAdvice = 'A node must send bench {"type":"leader","leads":true} whil
 /** The plan of one run. */
 export class ExperimentPlan implements FaultPlan {
   readonly idle: IdleFault[] = [];
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #planning: Planning;
   readonly #agenda: Agenda;
   readonly #targets: Targets;
 
-  constructor(settings: TestSettings, planning: Planning) {
+  constructor(settings: RunSettings, planning: Planning) {
     const { bench, planner, injector } = planning;
     this.#settings = settings;
     this.#planning = planning;

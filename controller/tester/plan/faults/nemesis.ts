@@ -1,5 +1,5 @@
 /**
- * Schedules the faults of `--nemesis` in a test run. Many bugs need several faults in a certain order, so faults come in scenes.
+ * Schedules the faults of `--nemesis` in a run. Many bugs need several faults in a certain order, so faults come in scenes.
  * A scene names roles, such as the leader, and times in fault intervals. When it begins, the nemesis assigns nodes to the roles
  * and queues the start and end of each fault. A change may wait for an election or for successful requests, and then delays the
  * rest of its scene by the same time.
@@ -18,7 +18,7 @@ import type { FaultInjector } from "../../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../../experiment/fault-kinds.ts";
 import type { Fault } from "../../../experiment/model.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
-import type { TestSettings } from "../settings.ts";
+import type { RunSettings } from "../settings.ts";
 import { type Cast, type CastFault, castFault } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
@@ -37,13 +37,13 @@ type PlannedChange = {
 const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", election: "election", service: "answer" };
 const pollEveryUs = 50_000;
 
-/** The kinds of faults that a test run is asked to draw. */
-export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: TestSettings): readonly NodeFaultKind[] {
+/** The kinds of faults that a run is asked to draw. */
+export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: RunSettings): readonly NodeFaultKind[] {
   return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
 }
 
-/** The kinds of all faults that a test run may have, drawn or from an experiment. */
-export function plannedKinds(settings: TestSettings): readonly string[] {
+/** The kinds of all faults that a run may have, drawn or from an experiment. */
+export function plannedKinds(settings: RunSettings): readonly string[] {
   const stops = settings.recorded?.stops ?? [];
   return [
     ...drawnKinds(settings),
@@ -58,7 +58,7 @@ export class Nemesis implements FaultPlan {
   readonly idle: readonly IdleFault[];
   readonly drawn: readonly DrawnEntry[];
   readonly #record: FaultRecord;
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #injector: FaultInjector;
   readonly #cutsCables: boolean;
   readonly #random: Random;
@@ -77,7 +77,7 @@ export class Nemesis implements FaultPlan {
   #ids = 0;
 
   /** @param cutsCables See `Cast`. */
-  constructor(settings: TestSettings, injector: FaultInjector, cutsCables: boolean) {
+  constructor(settings: RunSettings, injector: FaultInjector, cutsCables: boolean) {
     const { bench, seed, durationUs, faultIntervalUs } = settings;
     this.endUs = durationUs;
     this.#record = new FaultRecord(durationUs);

@@ -1,4 +1,4 @@
-/** The faults of a test run as a sequence of changes, which the simulator and the boards carry out. */
+/** The faults of a run as a sequence of changes, which the simulator and the boards carry out. */
 
 import type { BenchAction } from "../../../base/bench-action.ts";
 import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";

@@ -4,7 +4,7 @@ import { createFaultInjector } from "../../../experiment/fault-injector.ts";
 import { faultActions } from "../../../experiment/planner/fault-actions.ts";
 import { parseProgramExperiment } from "../../../experiment/programs/program-experiment.ts";
 import { meshBench } from "../node-bench.ts";
-import type { TestSettings } from "../settings.ts";
+import type { RunSettings } from "../settings.ts";
 import { RecordedPlan } from "./recorded-plan.ts";
 
 const text = `program: a.py
@@ -21,7 +21,7 @@ test("faults wait for a leader and follow its role, but end where they began, an
   const leaders = "recorded: { leaders: [{ at: 1s, node: n0 }, { at: 4s, node: n0 }] }";
   const { faults, recorded, network, durationUs } = parseProgramExperiment(text + leaders, "faults.yaml");
   const bench = meshBench(3);
-  const settings = { bench, scheduled: faults, recorded, network, durationUs } as TestSettings;
+  const settings = { bench, scheduled: faults, recorded, network, durationUs } as RunSettings;
   const plan = new RecordedPlan(settings, createFaultInjector(bench, createRandom(1), faultActions));
   const lines: string[] = [];
   while (plan.nextUs !== null) {

@@ -5,7 +5,7 @@ import type { FaultInjector } from "../../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../../experiment/fault-kinds.ts";
 import { withNames } from "../../../experiment/file/target.ts";
 import { type Occurrence, planOccurrences, stepsOf } from "../../../experiment/schedule.ts";
-import type { TestSettings } from "../settings.ts";
+import type { RunSettings } from "../settings.ts";
 import type { IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
 import { undoneJumpText, wordsOf } from "./words.ts";
@@ -22,7 +22,7 @@ const leaderWait = { everyUs: 50_000, usMax: 30_000_000 } as const;
 /** The plan of one run. */
 export class RecordedPlan implements FaultPlan {
   readonly idle: IdleFault[] = [];
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #injector: FaultInjector;
   /** What is still to come, in the order of time. */
   readonly #cues: Cue[];
@@ -30,7 +30,7 @@ export class RecordedPlan implements FaultPlan {
   readonly #actors: Map<string, string>;
   #waitedUs = 0;
 
-  constructor(settings: TestSettings, injector: FaultInjector) {
+  constructor(settings: RunSettings, injector: FaultInjector) {
     const { bench, scheduled, durationUs, recorded } = settings;
     this.#settings = settings;
     this.#injector = injector;

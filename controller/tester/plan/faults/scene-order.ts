@@ -1,7 +1,7 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../../device/random.ts";
-import { predates, type TestSettings } from "../settings.ts";
+import { predates, type RunSettings } from "../settings.ts";
 import {
   type Drawing,
   drawCrashLoop,
@@ -23,7 +23,7 @@ const assumedIntervalsMax = 300;
 
 /** @param timesOf Returns the nodes' times as measured so far. */
 export function* scenesInOrder(
-  settings: TestSettings,
+  settings: RunSettings,
   kinds: readonly NodeFaultKind[],
   tried: Tried,
   timesOf: () => Pick<Drawing, "recovery" | "startUp">,
@@ -56,7 +56,7 @@ export function* scenesInOrder(
 }
 
 /** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
-function* opening(settings: TestSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
+function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
   let isLoopDue = !predates(8, settings);
   for (const scene of fixedScenes(settings, kinds)) {
     const drawing = drawingOf(kinds.filter((kind) => kind !== "lie"));
@@ -81,7 +81,7 @@ function* onceEach(named: readonly NodeFaultKind[], drawingOf: DrawingOf): Itera
 }
 
 /** What the earlier seeds of its series try if no fault waits. So a seed alone determines its run, and still adds to theirs. */
-export function assumedTried(settings: TestSettings, kinds: readonly NodeFaultKind[]): Tried {
+export function assumedTried(settings: RunSettings, kinds: readonly NodeFaultKind[]): Tried {
   const tried: Tried = new Map();
   for (let seed = settings.seed - ((settings.seed - 1) % seedsInSeries); seed < settings.seed; seed += 1) {
     let left = Math.min(settings.durationUs / settings.faultIntervalUs - firstCalm, assumedIntervalsMax);
@@ -98,14 +98,14 @@ export function assumedTried(settings: TestSettings, kinds: readonly NodeFaultKi
 export const firstCalm = 0.5;
 
 /** A scene's length with the calm time after it, in intervals. */
-export function turnOf(scene: FaultGroup, { hasAllFaults }: TestSettings): number {
+export function turnOf(scene: FaultGroup, { hasAllFaults }: RunSettings): number {
   const length = Math.max(0, ...scene.map(({ during }) => during?.[1] ?? 1));
   return hasAllFaults === true ? length + 0.25 : Math.max(1, length) + 1;
 }
 
 /** The kinds take turns, each with its most revealing scene first. In runs of format 6, that never ends. */
 function* fixedScenes(
-  { faults, hasAllFaults, seed, storedFormat }: TestSettings,
+  { faults, hasAllFaults, seed, storedFormat }: RunSettings,
   kinds: readonly NodeFaultKind[],
 ): Generator<FaultGroup, undefined> {
   const decks = rotated(kinds, seed - 1).map((kind) => {

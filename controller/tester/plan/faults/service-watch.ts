@@ -1,6 +1,6 @@
 /** Decides from the nodes' answers and reports whether a change of `--nemesis` must still wait. */
 
-import type { TestSettings } from "../settings.ts";
+import type { RunSettings } from "../settings.ts";
 import type { TestRunView } from "./plan.ts";
 
 /**
@@ -21,7 +21,7 @@ export class ServiceWatch {
   readonly hit = new Map<number, readonly string[]>();
   /** How long the nodes were last silent after all faults had ended. */
   recoveryUs = recoveryUsMin;
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #nodes: readonly string[];
   /** The last change, and each node's successes at its time; `null` before the first. */
   #last: { readonly atUs: number; readonly successes: TestRunView["successes"] } | null = null;
@@ -29,7 +29,7 @@ export class ServiceWatch {
   /** Each failover that did not come shortens the wait for the next, since some systems have none. */
   #missedFailovers = 0;
 
-  constructor(settings: TestSettings) {
+  constructor(settings: RunSettings) {
     this.#settings = settings;
     this.#nodes = settings.bench.boards.map(({ name }) => name);
   }

@@ -7,7 +7,7 @@ import { useTemporaryFolder } from "../../../../test/folders.fixture.ts";
 import { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { tryProgram } from "../../run/run.fixture.ts";
 import type { ProgramCommand } from "../command.ts";
-import { ProgramProcess } from "../process/supervisor.ts";
+import { Supervisor } from "../process/supervisor.ts";
 import { tryInProcess, withCommand } from "./function-file.ts";
 
 const folder = useTemporaryFolder();
@@ -77,7 +77,7 @@ test("an error during a start has the same stack trace in each bundle, so that a
   const init = { src: "c0", dest: "n0", body: { type: "init", node_id: "n0", node_ids: ["n0"] } };
   const lastErrorsOf = (command: ProgramCommand) =>
     new Promise<readonly string[]>((resolve) => {
-      new ProgramProcess("n0", command, { follow: () => undefined }, cleanup, {
+      new Supervisor("n0", command, { follow: () => undefined }, cleanup, {
         onLine: () => undefined,
         onFailure: ({ lastErrors }) => resolve(lastErrors),
       }).send(JSON.stringify(init));

@@ -18,7 +18,7 @@ import { parseFileCall } from "./file-call.ts";
 import { findBypasses } from "./open-resources.ts";
 import type { OutsideFiles } from "./outside-files.ts";
 import { parseMessage } from "./parse-message.ts";
-import { ProgramProcess } from "./supervisor.ts";
+import { Supervisor } from "./supervisor.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
 import type { Transcript } from "./transcript.ts";
 
@@ -74,7 +74,7 @@ export class ProcessHost implements Host {
   readonly #keepsTurns: boolean;
   readonly #tools: HostTools;
   readonly #listener: HostListener;
-  readonly #process: ProgramProcess;
+  readonly #process: Supervisor;
   #open: OpenTurn | null = null;
   #hasBegun = false;
   /** Whether it has answered `init`. */
@@ -103,7 +103,7 @@ export class ProcessHost implements Host {
     this.#tools = tools;
     const { log, cleanup, onErrorLine, transcript } = tools;
     const environment = { ...command.environment, ADRIFT_SEED: String(start.seed), ADRIFT_AT: String(start.atMs) };
-    this.#process = new ProgramProcess(start.id, { ...command, environment }, log, cleanup, {
+    this.#process = new Supervisor(start.id, { ...command, environment }, log, cleanup, {
       onLine: (line) => this.#receive(line),
       onErrorLine: (line) => {
         onErrorLine?.(start.id, line);
@@ -156,7 +156,7 @@ export class ProcessHost implements Host {
     this.setHeldUp(isPaused);
   }
 
-  /** See `ProgramProcess.isHeldUp`. */
+  /** See `Supervisor.isHeldUp`. */
   setHeldUp(isHeldUp: boolean): void {
     this.#process.isHeldUp = isHeldUp;
   }
@@ -307,7 +307,7 @@ export class ProcessHost implements Host {
     try {
       turn?.done(outcome);
     } catch (error) {
-      // Handling the program's output failed, which ends the test run.
+      // Handling the program's output failed, which ends the run.
       this.#listener.onFailure(error instanceof Error ? error : new Error(String(error)));
     }
     this.#listener.onAnswer();

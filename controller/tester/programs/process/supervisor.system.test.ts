@@ -1,6 +1,6 @@
 import { expect, onTestFinished, test } from "vitest";
 import { NodeFailure } from "../failures.ts";
-import { ProgramProcess } from "./supervisor.ts";
+import { Supervisor } from "./supervisor.ts";
 import type { Allowance } from "./time-limit.ts";
 
 const never = 1_000;
@@ -10,7 +10,7 @@ function failureOf(script: string, allowance: Partial<Allowance> = {}): Promise<
   const command = { file: process.execPath, args: ["-e", script], folder: ".", environment: process.env };
   const ignore = () => undefined;
   return new Promise((onFailure) => {
-    const program = new ProgramProcess(
+    const program = new Supervisor(
       "n0",
       command,
       { follow: ignore },

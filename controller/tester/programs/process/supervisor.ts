@@ -43,7 +43,7 @@ const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
 const closeMsMax = 1_000;
 
 /** Runs a program in its own process group, so that everything that it starts ends with it. */
-export class ProgramProcess {
+export class Supervisor {
   /** While a fault keeps the program from working, its time limits stand still. */
   isHeldUp = false;
   readonly #name: string;

@@ -1,4 +1,4 @@
-/** What a test run needs of its nodes' data directories. `TestRun` also works in a browser, so it must not depend on real files. */
+/** What a run needs of its nodes' data directories. `Run` also works in a browser, so it must not depend on real files. */
 
 import type { FileCall } from "../../../../device/program/protocol/files.ts";
 import type { Random } from "../../../../device/random.ts";

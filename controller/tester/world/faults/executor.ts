@@ -7,7 +7,7 @@ import type { DiskFaults } from "../disk/disk-faults.ts";
 import type { Liars } from "../liars.ts";
 import type { Traffic } from "../traffic.ts";
 
-/** The executor of one test run. */
+/** The executor of one run. */
 export class Executor {
   /** The noise that the last `setNoise` has set; `null` if there is none. */
   noise: NoiseSettings | null = null;

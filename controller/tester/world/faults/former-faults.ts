@@ -7,7 +7,7 @@ import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { type BenchAction, manners } from "../../../base/bench-action.ts";
 import { isMesh } from "../../plan/faults/cast.ts";
 import type { NodeFaultKind } from "../../plan/faults/kinds.ts";
-import type { TestSettings } from "../../plan/settings.ts";
+import type { RunSettings } from "../../plan/settings.ts";
 import type { Noise } from "../traffic.ts";
 import type { Executor } from "./executor.ts";
 
@@ -17,13 +17,13 @@ type Drawn = readonly (readonly [action: BenchAction, undo: BenchAction])[];
 export class FormerFaults {
   /** `null` unless the active fault is noise. */
   noise: Noise | null = null;
-  readonly #settings: TestSettings;
+  readonly #settings: RunSettings;
   readonly #world: NodeWorld;
   readonly #random: Random;
   readonly #executor: Executor;
   #active: Drawn = [];
 
-  constructor(settings: TestSettings, world: NodeWorld, random: Random, executor: Executor) {
+  constructor(settings: RunSettings, world: NodeWorld, random: Random, executor: Executor) {
     this.#settings = settings;
     this.#world = world;
     this.#random = random;

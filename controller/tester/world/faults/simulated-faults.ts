@@ -1,4 +1,4 @@
-/** Carries out the faults of a test run in the simulator's world. */
+/** Carries out the faults of a run in the simulator's world. */
 
 import type { Random } from "../../../../device/random.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
@@ -9,7 +9,7 @@ import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
 import type { FaultChange, FaultPlan, TestRunView } from "../../plan/faults/plan.ts";
 import { RecordedPlan } from "../../plan/faults/recorded-plan.ts";
-import { predates, type TestSettings } from "../../plan/settings.ts";
+import { predates, type RunSettings } from "../../plan/settings.ts";
 import type { Executor } from "./executor.ts";
 
 /** The faults of one run. */
@@ -23,7 +23,7 @@ export class SimulatedFaults {
   readonly #comesLast: boolean;
   #zeroUs = 0;
 
-  constructor(settings: TestSettings, world: NodeWorld, random: Random, executor: Executor) {
+  constructor(settings: RunSettings, world: NodeWorld, random: Random, executor: Executor) {
     const { bench } = settings;
     const injector = createFaultInjector(bench, random, faultActions);
     this.#comesLast = !predates(7, settings);

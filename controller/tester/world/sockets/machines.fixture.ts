@@ -1,4 +1,4 @@
-/** Two nodes in the simulator whose calls on sockets a test makes, joined as a test run joins them. */
+/** Two nodes in the simulator whose calls on sockets a test makes, joined as a run joins them. */
 
 import { createRandom } from "../../../../device/random.ts";
 import { NodeWorld } from "../../../../sim/nodes/nodes.ts";

@@ -1,4 +1,4 @@
-/** The kernels of all nodes of a test run: they carry out the calls on sockets, and wake the programs with the events. */
+/** The kernels of all nodes of a run: they carry out the calls on sockets, and wake the programs with the events. */
 
 import type { Wake } from "../../../../device/program/protocol/lines.ts";
 import type {
@@ -18,7 +18,7 @@ import { payloadFields } from "./payload.ts";
 import { type EndpointParts, TcpEndpoint } from "./tcp-endpoint.ts";
 import { Wire, type WireParts } from "./wire.ts";
 
-/** What the network needs of its test run. */
+/** What the network needs of its run. */
 export type NetworkParts = WireParts &
   TraceLog & {
     readonly world: Pick<NodeWorld, "notify">;
@@ -44,7 +44,7 @@ type Listener = { readonly process: Process; readonly id: number };
 /** Clients beside a node take their ports from here, which is below Linux's range for programs. */
 const clientPorts = { first: 20_000, count: 10_000 };
 
-/** The simulated network of one test run. */
+/** The simulated network of one run. */
 export class SocketNetwork {
   readonly #parts: NetworkParts;
   readonly #wire: Wire;

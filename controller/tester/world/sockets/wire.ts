@@ -7,7 +7,7 @@ import { travelUs } from "../latency.ts";
 import type { Traffic } from "../traffic.ts";
 import type { PacketTrace } from "./packet-trace.ts";
 
-/** What a wire needs of its test run. */
+/** What a wire needs of its run. */
 export type WireParts = {
   readonly world: Pick<NodeWorld, "queue" | "nowUs" | "reaches">;
   readonly traffic: Pick<Traffic, "fateOf">;
@@ -32,7 +32,7 @@ export type Packet = {
 
 const loopbackUs = 50;
 
-/** The network of one test run, below TCP and UDP. */
+/** The network of one run, below TCP and UDP. */
 export class Wire {
   /** The machines that have lost their power, until their next start. After a crash, the kernel still answers. */
   readonly unpowered = new Set<string>();
