@@ -10,6 +10,7 @@ export const published: readonly string[] = [
   "README.md",
   "CHANGELOG.md",
   "CONTRIBUTING.md",
+  "controller",
   "device",
   "docs",
   "hardware",

@@ -18,7 +18,7 @@ const documents = [
   "README.md",
   "CHANGELOG.md",
   "CONTRIBUTING.md",
-  ...["device", "docs", "hardware", "sim"].flatMap(documentsIn),
+  ...["controller", "device", "docs", "hardware", "sim"].flatMap(documentsIn),
 ];
 const firstResults = {
   "split brain": "glossary.html#split-brain",
