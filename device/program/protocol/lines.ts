@@ -10,7 +10,7 @@ type Notice =
   /** Announces that the program keeps turns. With an `obstacle`, it asks for real time instead. */
   | { readonly type: "turns"; readonly obstacle?: string }
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
-  | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true; readonly save?: unknown }
+  | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true | undefined; readonly save?: unknown }
   | { readonly type: "caveat"; readonly caveat: string }
   /** A process has opened a file outside its data directory, where no power cut reaches it. */
   | { readonly type: "outside"; readonly use: "read" | "write"; readonly path: string }
@@ -26,4 +26,6 @@ type FieldOf<Union> = Union extends unknown ? keyof Union : never;
 export type TurnTimes = { readonly skew?: number; readonly at: number };
 
 /** The body of a turn that the bench begins itself, for a timer or for sockets. */
-export type Wake = { readonly type: "wake" } | { readonly type: "sockets"; readonly events: readonly SocketEvent[] };
+export type Wake =
+  | { readonly type: "wake"; readonly events?: never }
+  | { readonly type: "sockets"; readonly events: readonly SocketEvent[] };

@@ -1,6 +1,8 @@
 "use strict";
 /** The virtual clock, and the events that wait for it: timers, and the steps of asynchronous operations. */
 
+const { defined } = require("./defined.cjs");
+
 /**
  * @typedef {object} Event
  * @property {number} atMs
@@ -44,19 +46,21 @@ class Agenda {
 
   /** @returns {Event[]} Either one step of an operation, or consecutive timers, which Node also runs in one phase. */
   takeDue() {
-    const isDue = (index) => index < this.#events.length && this.#events[index].atMs <= this.nowMs;
+    /** @param {number} index */
+    const isDue = (index) => index < this.#events.length && defined(this.#events[index]).atMs <= this.nowMs;
     if (!isDue(0)) return [];
     let timers = 0;
-    while (isDue(timers) && this.#events[timers].timer !== undefined) timers += 1;
+    while (isDue(timers) && this.#events[timers]?.timer !== undefined) timers += 1;
     return this.#events.splice(0, Math.max(1, timers));
   }
 
+  /** @param {Event} event */
   #indexAfter({ atMs, rank }) {
     let low = 0;
     let high = this.#events.length;
     while (low < high) {
       const middle = (low + high) >>> 1;
-      const other = this.#events[middle];
+      const other = defined(this.#events[middle]);
       if (other.atMs < atMs || (other.atMs === atMs && other.rank <= rank)) low = middle + 1;
       else high = middle;
     }

@@ -1,13 +1,16 @@
 "use strict";
 /** The lines to and from the bench. Reading blocks the process, so the program cannot act between two turns. */
 
+/** @import { BenchLine, TurnTimes, Wake } from "../protocol/lines.ts" */
+/** @import { SocketEvent } from "../protocol/sockets.ts" */
 const { readSync, writeSync } = require("node:fs");
 const { StringDecoder } = require("node:string_decoder");
 const { takeCalls } = require("./sockets/socket-calls.cjs");
 
 const decoder = new StringDecoder();
 const chunk = Buffer.alloc(64 << 10);
-const sleep = Atomics.wait.bind(Atomics, new Int32Array(new SharedArrayBuffer(4)), 0, 0);
+const { wait: realWait } = Atomics;
+const neverNotified = new Int32Array(new SharedArrayBuffer(4));
 
 /** An exported function has a descriptor for messages, and keeps standard output for itself. */
 const output = Number(process.env["ADRIFT_OUTPUT"] ?? 1);
@@ -29,7 +32,7 @@ let skewMs = 0;
 /** @type {number | undefined} From the first line. */
 let firstSkewMs;
 
-/** @param {object} body */
+/** @param {BenchLine} body */
 function send(body) {
   // The bench accepts calls only within a turn.
   if (nodeId !== "") for (const call of takeCalls()) unsent += lineOf({ type: "socket", ...call });
@@ -37,6 +40,7 @@ function send(body) {
   flush();
 }
 
+/** @param {BenchLine} body */
 function lineOf(body) {
   return `${mark}${JSON.stringify({ src: nodeId, dest: "bench", body })}\n`;
 }
@@ -75,12 +79,13 @@ function requestRealTime(activity) {
 /**
  * Waits for the next turn. Ends the process if the bench has ended.
  *
- * @returns {{ atMs: number, line: string | null, isRequest: boolean, socketEvents: object[] }} The line for the program,
- *   unless it is the bench's own, and whether a client sent it. `init` is no request.
+ * @returns {{ atMs: number, line: string | null, isRequest: boolean, socketEvents: readonly SocketEvent[] }} The line
+ *   for the program, unless it is the bench's own, and whether a client sent it. `init` is no request.
  */
 function receive() {
   const line = firstLine ?? readLine();
   firstLine = null;
+  /** @type {TurnTimes & { src: string, dest: string, body?: Wake }} */
   const { at, skew = 0, src, dest, body } = JSON.parse(line);
   nodeId = dest;
   skewMs = skew;
@@ -107,7 +112,7 @@ function holdsLine() {
 /**
  * Sends a report, and blocks until the bench lets the process continue. It may kill it instead.
  *
- * @param {object} body
+ * @param {BenchLine} body
  */
 function ask(body) {
   awaitStart();
@@ -136,16 +141,17 @@ function startSkewMs() {
   return firstSkewMs ?? 0;
 }
 
-/** Retries, because a launcher that shares the pipe may have made it non-blocking. */
+/** @type {(transfer: () => number) => number} Retries, because a launcher that shares the pipe may have made it non-blocking. */
 function blocking(transfer) {
   for (;;) {
     try {
       return transfer();
     } catch (error) {
+      const { code } = /** @type {NodeJS.ErrnoException} */ (error);
       // Windows reports the end of a pipe as an error.
-      if (error.code === "EOF") return 0;
-      if (error.code !== "EAGAIN" && error.code !== "EINTR") throw error;
-      sleep(0.1);
+      if (code === "EOF") return 0;
+      if (code !== "EAGAIN" && code !== "EINTR") throw error;
+      realWait(neverNotified, 0, 0, 0.1);
     }
   }
 }

@@ -3,8 +3,12 @@
 
 const { agenda } = require("./agenda.cjs");
 const { clockSkewMs, startSkewMs } = require("./bench.cjs");
+const { defined } = require("./defined.cjs");
 const { intercept } = require("./intercept.cjs");
 const { readClock } = require("./turns.cjs");
+
+/** @typedef {[name: string, start?: string | MeasureOptions | undefined, end?: string | undefined]} MeasureArgs */
+/** @typedef {{ start?: unknown, end?: unknown, duration?: unknown }} MeasureOptions */
 
 /** The program's clock starts here, so that dates are the same in every run. */
 const epochMs = Date.UTC(2030, 0, 1);
@@ -31,7 +35,9 @@ function replaceHrtime() {
   let reads = 0n;
   const readNs = () => BigInt(readClock()) * 1_000_000n + reads++;
   intercept(process.hrtime, "bigint", readNs);
-  intercept(process, "hrtime", (validate, [before = [0, 0]]) => {
+  intercept(process, "hrtime", (validate, [given]) => {
+    /** @type {[number, number]} */
+    const before = given === undefined ? [0, 0] : given;
     validate(before);
     const nowNs = readNs();
     const seconds = Number(nowNs / 1_000_000_000n) - before[0];
@@ -51,7 +57,8 @@ function replaceDate() {
 
 function replaceDateFormats() {
   const { prototype } = Intl.DateTimeFormat;
-  const { get: formatOf } = Object.getOwnPropertyDescriptor(prototype, "format");
+  /** @type {() => Intl.DateTimeFormat["format"]} */
+  const formatOf = defined(Object.getOwnPropertyDescriptor(prototype, "format")?.get);
   Object.defineProperty(prototype, "format", {
     get() {
       const format = formatOf.call(this);
@@ -61,10 +68,11 @@ function replaceDateFormats() {
   intercept(prototype, "formatToParts", (format, [date = dateMs()]) => format(date));
 }
 
+/** @param {typeof Temporal} temporal */
 function replaceTemporal({ Now, Instant }) {
   intercept(Now, "instant", () => Instant.fromEpochMilliseconds(dateMs()));
   intercept(Now, "zonedDateTimeISO", (_read, [zone = Now.timeZoneId()]) => Now.instant().toZonedDateTimeISO(zone));
-  for (const part of ["DateTime", "Date", "Time"])
+  for (const part of /** @type {const} */ (["DateTime", "Date", "Time"]))
     intercept(Now, `plain${part}ISO`, (_read, [zone]) => Now.zonedDateTimeISO(zone)[`toPlain${part}`]());
 }
 
@@ -75,7 +83,7 @@ function replacePerformance() {
   });
   intercept(performance, "now", uptimeMs);
   intercept(performance, "mark", (mark, [name, options]) => mark(name, { startTime: uptimeMs(), ...options }));
-  intercept(performance, "measure", (measure, [name, start, end]) => {
+  intercept(performance, "measure", (measure, /** @type {MeasureArgs} */ [name, start, end]) => {
     const options = typeof start === "object" ? { ...start } : { start };
     const hasEnd = (end ?? options.end ?? options.duration) !== undefined;
     return hasEnd ? measure(name, start, end) : measure(name, { ...options, end: uptimeMs() });

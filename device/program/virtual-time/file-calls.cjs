@@ -4,16 +4,19 @@
  * bench knows what was not flushed, and can kill the process between any two calls, even synchronous ones.
  */
 
+/** @import { FileCall } from "../protocol/files.ts" */
+/** @import { FileFunctions, FsBinding, Job, Method, NativePath, Position } from "./internals.ts" */
 const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");
 const { basename, dirname, join, relative, resolve, sep } = require("node:path");
 const bench = require("./bench.cjs");
+const { defined } = require("./defined.cjs");
 const { intercept, nativeBinding } = require("./intercept.cjs");
 const { isReleased } = require("./turns.cjs");
 
 const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constants;
 
 /** Set by the bench if the run has faults that stop nodes. */
-const root = process.env["ADRIFT_WATCHED_DATA"];
+const root = defined(process.env["ADRIFT_WATCHED_DATA"]);
 
 /** Modules, the caches of loaders, and devices hold no state of the program. */
 const stateless = /^\/(dev|proc|sys)\/|[\\/](node_modules|tsx-[^\\/]+)[\\/]|\.[cm]?[jt]sx?$|package\.json$/;
@@ -21,12 +24,16 @@ const stateless = /^\/(dev|proc|sys)\/|[\\/](node_modules|tsx-[^\\/]+)[\\/]|\.[c
 /** A command line that runs `sync`, directly or in a shell. */
 const syncCommand = /(^|-c |[;&] *)(\S*\/)?sync($|[ ;&])/;
 
-/** The descriptors of the data directory's files. A closed one stays until its number is used again. */
+/** @type {Set<unknown>} The descriptors of the data directory's files. A closed one stays until its number is used again. */
 const descriptors = new Set();
-/** The uses of other files that were reported. */
+/** @type {Set<string>} The uses of other files that were reported. */
 const reportedOutside = new Set();
 
-/** The reports for each native function, from its arguments and its result. */
+/**
+ * The reports for each native function, from its arguments and its result.
+ *
+ * @type {{ [Name in keyof FileFunctions]: (args: Parameters<FileFunctions[Name]>, result: ReturnType<FileFunctions[Name]>) => void }}
+ */
 const reporters = {
   open: ([path, flags], descriptor) => noteOpen(path, flags, descriptor),
   openFileHandle: ([path, flags], handle) => noteOpen(path, flags, handle.fd),
@@ -34,7 +41,7 @@ const reporters = {
   writeBuffer: ([descriptor, , , , position], length) => noteWrite(descriptor, position, length),
   writeBuffers: ([descriptor, , position], length) => noteWrite(descriptor, position, length),
   writeString: ([descriptor, , position], length) => noteWrite(descriptor, position, length),
-  writeFileUtf8: ([descriptor, text]) => noteWrite(descriptor, null, Buffer.byteLength(text)),
+  writeFileUtf8: ([file, text]) => typeof file === "number" && noteWrite(file, null, Buffer.byteLength(text)),
   ftruncate: ([descriptor, length]) => descriptors.has(descriptor) && report({ call: "truncate", descriptor, length }),
   fsync: ([descriptor]) => noteFlush(descriptor),
   fdatasync: ([descriptor]) => noteFlush(descriptor),
@@ -55,10 +62,10 @@ const reporters = {
 /**
  * Intercepts the native functions. Call it before they are delayed.
  *
- * @param {object} binding
+ * @param {FsBinding} binding
  */
 function reportFileCalls(binding) {
-  for (const [name, reporter] of Object.entries(reporters)) {
+  for (const [name, reporter] of Object.entries(/** @type {Record<string, Method>} */ (reporters))) {
     intercept(binding, name, (call, args) => {
       if (!isReleased() && (descriptors.has(args[0]) || isInside(args[0]) || isInside(args[1]))) bench.awaitStart();
       return afterSuccess(binding, call, args, (result) => reporter(args, result));
@@ -72,13 +79,16 @@ function reportFileCalls(binding) {
 
 /** The command `sync` flushes in another process, where no call is intercepted. So this one flushes the data directory too. */
 function followSyncCommand() {
-  intercept(nativeBinding("spawn_sync") ?? {}, "spawn", (spawn, [options]) => {
+  const binding = nativeBinding("spawn_sync");
+  if (binding === null) return;
+  intercept(binding, "spawn", (spawn, [options]) => {
     const result = spawn(options);
     if (result.status === 0 && syncCommand.test(options.args.join(" "))) flushTree(root);
     return result;
   });
 }
 
+/** @param {string} folder */
 function flushTree(folder) {
   for (const entry of readdirSync(folder, { withFileTypes: true })) {
     if (entry.isDirectory()) flushTree(join(folder, entry.name));
@@ -87,25 +97,32 @@ function flushTree(folder) {
   flush(folder);
 }
 
+/** @param {string} path */
 function flush(path) {
   const descriptor = openSync(path, "r");
   fsyncSync(descriptor);
   closeSync(descriptor);
 }
 
-/** Newer versions of Node combine several system calls in one job. `reporter` gets the arguments of its constructor. */
+/**
+ * Newer versions of Node combine several system calls in one job. `reporter` gets the arguments of its constructor.
+ *
+ * @type {(binding: FsBinding, name: `${string}Job`, reporter: (args: unknown[]) => void) => void}
+ */
 function reportJobs(binding, name, reporter) {
-  if (!(name in binding)) return;
+  const Job = binding[name];
+  if (Job === undefined) return;
+  /** @type {WeakMap<Job, unknown[]>} */
   const argumentsOf = new WeakMap();
-  intercept(binding[name].prototype, "run", (run, args, job) => {
+  intercept(Job.prototype, "run", (run, args, job) => {
     const { ondone } = job;
     job.ondone = (...results) => {
-      reporter(argumentsOf.get(job));
+      reporter(defined(argumentsOf.get(job)));
       ondone.apply(job, results);
     };
     return run(...args);
   });
-  binding[name] = new Proxy(binding[name], {
+  binding[name] = new Proxy(Job, {
     construct(Job, args) {
       const job = new Job(...args);
       argumentsOf.set(job, args);
@@ -114,13 +131,18 @@ function reportJobs(binding, name, reporter) {
   });
 }
 
-/** Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback. */
+/**
+ * Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback.
+ *
+ * @type {(binding: FsBinding, call: Method, args: unknown[], then: (result: unknown) => void) => unknown}
+ */
 function afterSuccess(binding, call, args, then) {
+  /** @param {unknown} result */
   const tap = (result) => {
     then(result);
     return result;
   };
-  if (args.includes(binding.kUsePromises)) return call(...args).then(tap);
+  if (args.includes(binding.kUsePromises)) return /** @type {Promise<unknown>} */ (call(...args)).then(tap);
   const request = args.find((each) => each instanceof binding.FSReqCallback);
   if (request === undefined) return tap(call(...args));
   const { oncomplete } = request;
@@ -131,7 +153,7 @@ function afterSuccess(binding, call, args, then) {
   return call(...args);
 }
 
-/** For a text, `writeFileSync` opens, writes and closes in one native call. */
+/** @type {(binding: FsBinding) => void} For a text, `writeFileSync` opens, writes and closes in one native call. */
 function splitWriteFileSync(binding) {
   intercept(binding, "writeFileUtf8", (write, [path, text, flags, mode]) => {
     if (typeof path === "number") return write(path, text, flags, mode);
@@ -144,6 +166,7 @@ function splitWriteFileSync(binding) {
   });
 }
 
+/** @type {(given: NativePath, flags: number, descriptor: number | null) => void} */
 function noteOpen(given, flags, descriptor) {
   const path = isInside(given) ? pathInside(realpathSync.native(given)) : null;
   descriptors.delete(descriptor);
@@ -153,19 +176,30 @@ function noteOpen(given, flags, descriptor) {
     return;
   }
   if (descriptor !== null) descriptors.add(descriptor);
-  const [creates, truncates, flushes] = [O_CREAT, O_TRUNC, O_DSYNC | O_SYNC].map((flag) => (flags & flag) !== 0);
-  report({ call: "open", path, descriptor, creates, truncates, flushes });
+  /** @param {number} flag */
+  const has = (flag) => (flags & flag) !== 0;
+  report({
+    call: "open",
+    path,
+    descriptor,
+    creates: has(O_CREAT),
+    truncates: has(O_TRUNC),
+    flushes: has(O_DSYNC | O_SYNC),
+  });
 }
 
+/** @type {(descriptor: number, position: Position, length: number) => void} */
 function noteWrite(descriptor, position, length) {
   if (!(descriptors.has(descriptor) && length > 0)) return;
   report({ call: "write", descriptor, position: (position ?? -1) >= 0 ? Number(position) : null, length });
 }
 
+/** @param {number} descriptor */
 function noteFlush(descriptor) {
   if (descriptors.has(descriptor)) report({ call: "flush", descriptor });
 }
 
+/** @type {(call: "rename" | "link", from: NativePath, to: NativePath) => void} */
 function noteNaming(call, from, to) {
   const [source, path] = [nameInside(from), nameInside(to)];
   if (path !== null) report({ call, source, path });
@@ -173,13 +207,18 @@ function noteNaming(call, from, to) {
   if (path === null && source !== null && call === "rename") report({ call: "remove", path: source });
 }
 
+/** @type {(call: "mkdir" | "remove" | "copy", given: unknown) => void} */
 function noteChange(call, given) {
   const path = nameInside(given);
   if (path !== null) report({ call, path });
   else if (call === "copy") noteOutside(given, "write");
 }
 
-/** The bench needs no answer to this, and finds out whether the program keeps state where no power cut reaches it. */
+/**
+ * The bench needs no answer to this, and finds out whether the program keeps state where no power cut reaches it.
+ *
+ * @type {(given: unknown, use: "read" | "write") => void}
+ */
 function noteOutside(given, use) {
   const path = resolve(String(given));
   if (isInside(path) || stateless.test(path) || reportedOutside.has(use + path)) return;
@@ -187,16 +226,17 @@ function noteOutside(given, use) {
   bench.send({ type: "outside", use, path });
 }
 
+/** @param {FileCall} call */
 function report(call) {
   if (!isReleased()) bench.ask({ type: "file", ...call });
 }
 
-/** Whether an argument is a path that begins with the data directory. */
+/** @type {(value: unknown) => value is string | Buffer} Whether an argument is a path that begins with the data directory. */
 function isInside(value) {
   return (typeof value === "string" || Buffer.isBuffer(value)) && pathInside(resolve(String(value))) !== null;
 }
 
-/** Like `pathInside`, for a name that may be a symbolic link, or gone. */
+/** @type {(given: unknown) => string[] | null} Like `pathInside`, for a name that may be a symbolic link, or gone. */
 function nameInside(given) {
   if (!isInside(given)) return null;
   const path = resolve(String(given));
@@ -207,7 +247,7 @@ function nameInside(given) {
   }
 }
 
-/** @returns {string[] | null} The names from the data directory down to an absolute path; `null` if it is outside. */
+/** @type {(given: string) => string[] | null} The names from the data directory down to an absolute path; `null` if it is outside. */
 function pathInside(given) {
   // On Windows, Node passes paths with this prefix.
   const path = given.replace(/^\\\\\?\\/, "");

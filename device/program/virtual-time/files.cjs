@@ -5,22 +5,28 @@
  * between the truncation and the write of one `writeFile`.
  */
 
+/** @import { Class, FsBinding, Job, Method } from "./internals.ts" */
 const fs = require("node:fs");
 const { requestRealTime } = require("./bench.cjs");
+const { defined } = require("./defined.cjs");
 const { intercept, isCalledByLoader, nativeBinding } = require("./intercept.cjs");
 const { delayResult, schedule, schedulePromise } = require("./operations.cjs");
 const { currentStep, release } = require("./turns.cjs");
 
+/** @type {Set<unknown>} */
 const standardInput = new Set([0, "/dev/stdin", "/dev/fd/0"]);
+
+/** @typedef {Partial<Exclude<fs.WriteFileOptions, string | null>> & (object | string)} WriteOptions A string is the encoding. */
+/** @typedef {[path: fs.PathLike | number, data: unknown, options: WriteOptions | undefined, callback: Method]} WriteFileArgs */
 
 /** Intercepts all asynchronous file operations. */
 function delayFiles() {
   const binding = nativeBinding("fs");
   if (binding?.FSReqCallback === undefined) return requestRealTime("runs in a Node.js that hides its file operations");
-  for (const name of ["fsync", "fdatasync"]) skipFlushes(binding, name);
+  for (const name of /** @type {const} */ (["fsync", "fdatasync"])) skipFlushes(binding, name);
   if (process.env["ADRIFT_WATCHED_DATA"]) require("./file-calls.cjs").reportFileCalls(binding);
   for (const name of Object.keys(binding)) {
-    if (name.endsWith("Job")) delayJobs(binding[name]);
+    if (name.endsWith("Job")) delayJobs(defined(binding[/** @type {`${string}Job`} */ (name)]));
     else if (/^[a-z]/.test(name)) delaySystemCall(binding, name);
   }
   intercept(binding.FileHandle.prototype, "close", schedulePromise);
@@ -31,15 +37,20 @@ function delayFiles() {
   for (const bigint of [false, true]) noticeTimestamps(fs.statSync(__dirname, { bigint }));
 }
 
-/** The real disk keeps its power, so a real flush would only take time. */
+/**
+ * The real disk keeps its power, so a real flush would only take time.
+ *
+ * @type {(binding: FsBinding, name: "fsync" | "fdatasync") => void}
+ */
 function skipFlushes(binding, name) {
   intercept(binding, name, (flush, [descriptor, ...rest]) => {
     if (!isOnDisk(descriptor)) return flush(descriptor, ...rest);
     const [request] = rest;
-    return request === binding.kUsePromises ? Promise.resolve() : request?.oncomplete(null);
+    return typeof request === "symbol" ? Promise.resolve() : request?.oncomplete(null);
   });
 }
 
+/** @type {(binding: FsBinding, name: string) => void} */
 function delaySystemCall(binding, name) {
   const takesDescriptor = /^(f|close|write|read$|readBuffers)/.test(name);
   intercept(binding, name, (call, args) => {
@@ -51,11 +62,12 @@ function delaySystemCall(binding, name) {
   });
 }
 
-/** Newer versions of Node combine several system calls in one job. */
+/** @type {(Job: Class<Job>) => void} Newer versions of Node combine several system calls in one job. */
 function delayJobs({ prototype }) {
   intercept(prototype, "run", (run, args, job) => scheduleRequest(job, "ondone", () => run(...args)));
 }
 
+/** @type {<Name extends string>(request: Record<Name, Method>, callbackName: Name, submit: () => void) => void} */
 function scheduleRequest(request, callbackName, submit) {
   schedule((complete) => {
     const callback = request[callbackName];
@@ -77,18 +89,23 @@ function scheduleRequest(request, callbackName, submit) {
 /** Avoids the job for `writeFile` and `appendFile`, which would make them atomic. Node uses none for an iterable or a file descriptor. */
 function splitWriteFile() {
   const { open, close } = fs;
+  /** @param {unknown} data */
   const isData = (data) => typeof data === "string" || ArrayBuffer.isView(data);
   for (const name of ["writeFile", "appendFile"]) {
     intercept(fs.promises, name, (write, [path, data, options]) => write(path, isData(data) ? [data] : data, options));
   }
-  intercept(fs, "writeFile", (write, args) => {
-    const [path, data, options, callback] = args.length === 3 ? args.toSpliced(2, 0, {}) : args;
+  intercept(fs, "writeFile", (write, /** @type {unknown[]} */ args) => {
+    const [path, data, options, callback] = /** @type {WriteFileArgs} */ (
+      args.length === 3 ? args.toSpliced(2, 0, {}) : args
+    );
     const encoding = (typeof options === "string" ? options : options?.encoding) || "utf8";
     const isValid = isData(data) && Buffer.isEncoding(encoding) && typeof callback === "function";
     if (!isPath(path) || !isValid || options?.signal?.aborted) return write(...args);
     open(path, options?.flag || "w", options?.mode, (openError, descriptor) => {
       if (openError) return callback(openError);
-      write(descriptor, data, options, (error) => close(descriptor, (closeError) => callback(error ?? closeError)));
+      write(descriptor, data, options, (/** @type {unknown} */ error) =>
+        close(descriptor, (closeError) => callback(error ?? closeError)),
+      );
     });
   });
 }
@@ -99,7 +116,7 @@ function delayDirectories() {
   const { prototype } = fs.Dir;
   for (const name of ["read", "close"]) intercept(prototype, name, delayResult);
   for (const name of ["entries", Symbol.asyncIterator]) {
-    intercept(prototype, name, (iterate) => {
+    intercept(prototype, name, (/** @type {() => AsyncIterator<fs.Dirent>} */ iterate) => {
       const entries = iterate();
       intercept(entries, "next", delayResult);
       return entries;
@@ -108,13 +125,17 @@ function delayDirectories() {
 }
 
 function exemptLoaders() {
-  for (const name of ["access", "readFile", "readdir", "rm", "unlink", "writeFile"]) {
-    const atOnce = async (args) => fs[`${name}Sync`](...args);
-    intercept(fs.promises, name, (call, args) => (isCalledByLoader() ? atOnce(args) : call(...args)));
+  for (const name of /** @type {const} */ (["access", "readFile", "readdir", "rm", "unlink", "writeFile"])) {
+    /** @type {(args: unknown[]) => Promise<unknown>} */
+    const atOnce = async (args) => Reflect.apply(fs[`${name}Sync`], fs, args);
+    intercept(fs.promises, name, (call, /** @type {unknown[]} */ args) =>
+      isCalledByLoader() ? atOnce(args) : call(...args),
+    );
   }
 }
 
 function noticeDirectInput() {
+  /** @type {(call: Method, args: unknown[]) => unknown} */
   const notice = (call, args) => {
     if (standardInput.has(args[0])) release();
     return call(...args);
@@ -123,15 +144,21 @@ function noticeDirectInput() {
   intercept(fs.promises, "open", notice);
 }
 
-/** Files have real timestamps. On the virtual clock, a fresh lock file would look years old. */
+/**
+ * Files have real timestamps. On the virtual clock, a fresh lock file would look years old.
+ *
+ * @type {(sample: fs.Stats | fs.BigIntStats) => void}
+ */
 function noticeTimestamps(sample) {
   // Newer versions of Node derive the dates from these fields, in getters of the prototype.
   const names = Object.keys(sample).filter((name) => name.includes("time"));
   for (const name of names) {
+    /** @type {(this: object, value: unknown) => void} */
     const set = function (value) {
       const get = () => {
         // The constructor reads some fields before it has set the last one.
-        if (currentStep() > 0 && Object.hasOwn(this, names.at(-1))) requestRealTime("reads the timestamps of files");
+        if (currentStep() > 0 && Object.hasOwn(this, defined(names.at(-1))))
+          requestRealTime("reads the timestamps of files");
         return value;
       };
       Object.defineProperty(this, name, { get, set, configurable: true, enumerable: true });
@@ -140,7 +167,11 @@ function noticeTimestamps(sample) {
   }
 }
 
-/** Whether a descriptor is that of an open file. For any other, a flush may fail, as it does for a directory on Windows. */
+/**
+ * Whether a descriptor is that of an open file. For any other, a flush may fail, as it does for a directory on Windows.
+ *
+ * @type {(descriptor: number) => boolean}
+ */
 function isOnDisk(descriptor) {
   try {
     const stats = fs.fstatSync(descriptor);
@@ -150,12 +181,14 @@ function isOnDisk(descriptor) {
   }
 }
 
+/** @param {unknown} value */
 function isPath(value) {
   return typeof value === "string" || value instanceof Uint8Array || value instanceof URL;
 }
 
+/** @param {unknown} value */
 function isDescriptor(value) {
-  return Number.isInteger(value) && value >= 0 && value < 2 ** 31;
+  return typeof value === "number" && Number.isInteger(value) && value >= 0 && value < 2 ** 31;
 }
 
 module.exports = { delayFiles };

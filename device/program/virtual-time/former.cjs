@@ -4,11 +4,14 @@
  * Do not correct it: they must repeat exactly.
  */
 
+/** @import { BenchLine, TurnTimes } from "../protocol/lines.ts" */
+/** @import { Method } from "./internals.ts" */
 const { Readable } = require("node:stream");
 const util = require("node:util");
+const { defined } = require("./defined.cjs");
 
 const real = { setImmediate, clearImmediate, setTimeout, Date };
-const realStdin = Object.getOwnPropertyDescriptor(process, "stdin");
+const realStdin = defined(Object.getOwnPropertyDescriptor(process, "stdin"));
 
 /** The program's clock starts here, so that dates are the same in every run. */
 const epochMs = Date.UTC(2030, 0, 1);
@@ -18,10 +21,20 @@ let nowMs = Number(process.env["ADRIFT_AT"] ?? 0);
 
 // Timers
 
+/** @typedef {{ signal?: AbortSignal | undefined }} WaitOptions */
+/** @typedef {(callback: Method, delayMs: number, ...args: unknown[]) => Timer} StartTimer */
+
+/** @type {Map<number, Timer>} */
 const timers = new Map();
 let timersStarted = 0;
 
 class Timer {
+  /**
+   * @param {Method} callback
+   * @param {number} delayMs
+   * @param {boolean} isRepeated
+   * @param {unknown[]} args
+   */
   constructor(callback, delayMs, isRepeated, args) {
     if (typeof callback !== "function") throw new TypeError('The "callback" argument must be a function.');
     this.callback = callback;
@@ -31,6 +44,7 @@ class Timer {
     this.args = args;
     timersStarted += 1;
     this.id = timersStarted;
+    this.endMs = 0;
     this.refresh();
   }
 
@@ -62,14 +76,17 @@ class Timer {
   }
 }
 
+/** @type {{ setTimeout: StartTimer, setInterval: StartTimer, clearTimeout(timer: Timer | number | null): void }} */
 const virtualTimers = {
   setTimeout: (callback, delayMs, ...args) => new Timer(callback, delayMs, false, args),
   setInterval: (callback, delayMs, ...args) => new Timer(callback, delayMs, true, args),
   clearTimeout: (timer) => void timers.delete(typeof timer === "object" && timer !== null ? timer.id : Number(timer)),
 };
+/** @param {Timer | number | null} timer */
 const clearInterval = (timer) => virtualTimers.clearTimeout(timer);
 
 function nextTimer() {
+  /** @type {Timer | null} */
   let next = null;
   for (const timer of timers.values()) if (next === null || timer.endMs < next.endMs) next = timer;
   return next;
@@ -77,8 +94,10 @@ function nextTimer() {
 
 /** Immediates are real, but a turn lasts until they have run. */
 let immediates = 0;
+/** @type {WeakSet<NodeJS.Immediate>} */
 const openImmediates = new WeakSet();
 
+/** @type {(callback: Method, ...args: unknown[]) => NodeJS.Immediate} */
 function setCountedImmediate(callback, ...args) {
   immediates += 1;
   const immediate = real.setImmediate(() => {
@@ -89,15 +108,23 @@ function setCountedImmediate(callback, ...args) {
   return immediate;
 }
 
+/** @param {NodeJS.Immediate} immediate */
 function end(immediate) {
   if (openImmediates.delete(immediate)) immediates -= 1;
 }
 
+/** @param {NodeJS.Immediate} immediate */
 function clearCountedImmediate(immediate) {
   if (typeof immediate === "object" && immediate !== null) end(immediate);
   real.clearImmediate(immediate);
 }
 
+/**
+ * @template Id
+ * @param {(then: () => void) => Id} start
+ * @param {(timer: Id) => void} stop
+ * @returns {(value: unknown, signal?: AbortSignal) => Promise<unknown>}
+ */
 function waiting(start, stop) {
   return (value, signal) =>
     new Promise((resolve, reject) => {
@@ -110,9 +137,12 @@ function waiting(start, stop) {
     });
 }
 
+/** @type {(delayMs: number, value: unknown, options?: WaitOptions) => Promise<unknown>} */
 const wait = (delayMs, value, { signal } = {}) =>
   waiting((then) => virtualTimers.setTimeout(then, delayMs), virtualTimers.clearTimeout)(value, signal);
+/** @type {(value?: unknown, options?: WaitOptions) => Promise<unknown>} */
 const waitForImmediate = (value, { signal } = {}) => waiting(setCountedImmediate, clearCountedImmediate)(value, signal);
+/** @type {(delayMs: number, value: unknown, options?: WaitOptions) => AsyncGenerator<unknown>} */
 async function* intervals(delayMs, value, options) {
   for (;;) yield await wait(delayMs, value, options);
 }
@@ -131,7 +161,10 @@ Object.assign(require("node:timers/promises"), {
   setTimeout: wait,
   setImmediate: waitForImmediate,
   setInterval: intervals,
-  scheduler: { wait: (delayMs, options) => wait(delayMs, undefined, options), yield: () => waitForImmediate() },
+  scheduler: {
+    wait: (/** @type {number} */ delayMs, /** @type {WaitOptions} */ options) => wait(delayMs, undefined, options),
+    yield: () => waitForImmediate(),
+  },
 });
 AbortSignal.timeout = (delayMs) => {
   const controller = new AbortController();
@@ -150,6 +183,10 @@ globalThis.Date = new Proxy(real.Date, {
 });
 Object.defineProperty(real.Date.prototype, "constructor", { value: Date, writable: true, configurable: true });
 Object.defineProperty(performance, "now", { value: () => nowMs });
+/**
+ * @param {[number, number]} before
+ * @returns {[number, number]}
+ */
 const hrtime = (before = [0, 0]) => {
   const nanoseconds = process.hrtime.bigint() - BigInt(before[0]) * 1_000_000_000n - BigInt(before[1]);
   return [Number(nanoseconds / 1_000_000_000n), Number(nanoseconds % 1_000_000_000n)];
@@ -159,6 +196,8 @@ process.hrtime = hrtime;
 process.uptime = () => nowMs / 1_000;
 
 // Randomness: SplitMix32, from the seed of the run
+
+/** @typedef {ArrayBufferView | ArrayBuffer} Bytes */
 
 let state = 0;
 for (const character of process.env["ADRIFT_SEED"] ?? "") state = (Math.imul(state, 31) + character.charCodeAt(0)) | 0;
@@ -170,6 +209,7 @@ function random32() {
   return (mixed ^ (mixed >>> 15)) >>> 0;
 }
 
+/** @type {<Target extends Bytes>(target: Target) => Target} */
 function fill(target) {
   const bytes = ArrayBuffer.isView(target)
     ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
@@ -178,12 +218,17 @@ function fill(target) {
   return target;
 }
 
-/** Calls back in this turn, as the functions of `crypto` do if they get a callback. */
+/**
+ * Calls back in this turn, as the functions of `crypto` do if they get a callback.
+ *
+ * @type {(callback: Method | undefined, value: unknown) => unknown}
+ */
 function answer(callback, value) {
   if (typeof callback !== "function") return value;
   setCountedImmediate(callback, null, value);
 }
 
+/** @type {(min: number, max?: number | Method, callback?: Method) => unknown} */
 function randomInt(min, max, callback) {
   if (max === undefined || typeof max === "function") return randomInt(0, min, max);
   return answer(callback, min + Math.floor(Math.random() * (max - min)));
@@ -191,17 +236,18 @@ function randomInt(min, max, callback) {
 
 function randomUuid() {
   const bytes = fill(Buffer.alloc(16));
-  bytes[6] = (bytes[6] & 0x0f) | 0x40;
-  bytes[8] = (bytes[8] & 0x3f) | 0x80;
+  bytes[6] = (bytes.readUInt8(6) & 0x0f) | 0x40;
+  bytes[8] = (bytes.readUInt8(8) & 0x3f) | 0x80;
   return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})(.{12})/, "$1-$2-$3-$4-$5");
 }
 
 Math.random = () => random32() / 4_294_967_296;
 const crypto = require("node:crypto");
 Object.assign(crypto, {
-  randomBytes: (size, callback) => answer(callback, fill(Buffer.alloc(size))),
-  randomFillSync: (target) => fill(target),
-  randomFill: (target, ...rest) => answer(rest.at(-1), fill(target)),
+  randomBytes: (/** @type {number} */ size, /** @type {Method | undefined} */ callback) =>
+    answer(callback, fill(Buffer.alloc(size))),
+  randomFillSync: (/** @type {Bytes} */ target) => fill(target),
+  randomFill: (/** @type {Bytes} */ target, /** @type {Method[]} */ ...rest) => answer(rest.at(-1), fill(target)),
   randomInt,
   randomUUID: randomUuid,
 });
@@ -211,10 +257,11 @@ Object.defineProperty(crypto.webcrypto, "randomUUID", { value: randomUuid });
 
 // Standard input, in turns
 
+/** @type {Readable | null} */
 let stdin = null;
 
 /** Called by `serve`, which keeps turns by itself: it only needs the replaced clocks and randomness. */
-process[Symbol.for("adrift.keepOwnTurns")] = () => Object.defineProperty(process, "stdin", realStdin);
+Reflect.set(process, Symbol.for("adrift.keepOwnTurns"), () => Object.defineProperty(process, "stdin", realStdin));
 
 Object.defineProperty(process, "stdin", {
   configurable: true,
@@ -227,12 +274,12 @@ Object.defineProperty(process, "stdin", {
 require("node:module").syncBuiltinESMExports();
 
 function openInput() {
-  const input = new Readable({ read() {} });
-  input.fd = 0;
-  const source = realStdin.get.call(process);
+  const input = Object.assign(new Readable({ read() {} }), { fd: 0 });
+  /** @type {Readable} */
+  const source = defined(realStdin.get).call(process);
   let rest = "";
   source.setEncoding("utf8");
-  source.on("data", (text) => {
+  source.on("data", (/** @type {string} */ text) => {
     const lines = (rest + text).split("\n");
     rest = lines.pop() ?? "";
     for (const line of lines) beginTurn(input, line);
@@ -245,11 +292,14 @@ function openInput() {
 
 let id = "";
 
+/** @param {BenchLine} body */
 function toBench(body) {
   process.stdout.write(`${JSON.stringify({ src: id, dest: "bench", body })}\n`);
 }
 
+/** @type {(input: Readable, line: string) => void} */
 function beginTurn(input, line) {
+  /** @type {TurnTimes & { src: string, dest: string }} */
   const { at, ...message } = JSON.parse(line);
   nowMs = at;
   id = message.dest;
@@ -260,7 +310,11 @@ function beginTurn(input, line) {
   });
 }
 
-/** Runs the timers that are due, one after the other. Promise callbacks run in between, as usual. */
+/**
+ * Runs the timers that are due, one after the other. Promise callbacks run in between, as usual.
+ *
+ * @type {(then: () => void) => void}
+ */
 function runTimers(then) {
   const timer = nextTimer();
   if (timer === null || timer.endMs > nowMs) return then();
@@ -272,6 +326,7 @@ function runTimers(then) {
 
 /** Resources that do not hold up a turn. The turn waits for others, such as file I/O, which take no virtual time. */
 const idle = new Set(["PipeWrap", "TTYWrap", "Immediate", "Timeout", "FSEventWrap", "Worker", "MessagePort"]);
+/** @type {[RegExp, string][]} */
 const outside = [
   [/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "the program uses the network"],
   [/ProcessWrap/, "the program starts other processes"],
@@ -279,6 +334,7 @@ const outside = [
 /** Processor time, and 1 ms for each wait. The clock would also count the time that a busy machine withholds. */
 const turnMsMax = 5_000;
 
+/** @param {{ usage: NodeJS.CpuUsage, waits: number }} spent */
 function endTurn(spent, quietRounds = 0) {
   real.setImmediate(() => {
     const busy = process.getActiveResourcesInfo().filter((name) => !idle.has(name));

@@ -1,28 +1,40 @@
 "use strict";
 /** Helpers for replacing Node's functions. */
 
+/** @import { Bindings, MethodOf } from "./internals.ts" */
+
 /**
  * Routes the calls of a method through `handle`, if this version of Node has the method. It keeps its name, length and
- * support for `promisify`.
+ * support for `promisify`. `handle` gets the types of a valid call, unless it declares its own. A program may pass anything.
  *
- * @param {object} owner
- * @param {string | symbol} name
- * @param {(original: Function, args: unknown[], self: object) => unknown} handle Gets the original with its `this`.
+ * @template {object} Owner
+ * @template {string | symbol} Name
+ * @template {unknown[]} [Args=Parameters<MethodOf<Owner, Name>>]
+ * @template [Result=ReturnType<MethodOf<Owner, Name>>]
+ * @param {Owner} owner
+ * @param {Name} name
+ * @param {(original: (...args: Args) => Result, args: Args, self: Owner) => unknown} handle Gets the original with its `this`.
  */
 function intercept(owner, name, handle) {
-  if (typeof owner[name] !== "function") return;
-  owner[name] = new Proxy(owner[name], { apply: (original, self, args) => handle(original.bind(self), args, self) });
+  const methods = /** @type {Record<Name, (...args: Args) => Result>} */ (owner);
+  if (typeof methods[name] !== "function") return;
+  methods[name] = new Proxy(methods[name], {
+    apply: (original, self, /** @type {Args} */ args) => handle(original.bind(self), args, self),
+  });
 }
 
 /**
  * The native half of a built-in module.
  *
- * @param {string} name
- * @returns {object | null} `null` if Node denies access, as its permission model does.
+ * @template {keyof Bindings} Name
+ * @param {Name} name
+ * @returns {Bindings[Name] | null} `null` if Node denies access, as its permission model does.
  */
 function nativeBinding(name) {
   try {
-    return withoutWarnings(() => process.binding(name));
+    return withoutWarnings(() =>
+      /** @type {NodeJS.Process & { binding(name: Name): Bindings[Name] }} */ (process).binding(name),
+    );
   } catch {
     return null;
   }
@@ -57,8 +69,11 @@ function isCalledByLoader() {
  */
 function callerFile(skipped) {
   const { prepareStackTrace, stackTraceLimit } = Error;
-  Object.assign(Error, { prepareStackTrace: (_error, frames) => frames, stackTraceLimit: 8 });
-  const files = new Error("stack").stack.map((frame) => frame.getFileName() ?? "");
+  /** @type {typeof prepareStackTrace} */
+  const keepFrames = (_error, frames) => frames;
+  Object.assign(Error, { prepareStackTrace: keepFrames, stackTraceLimit: 8 });
+  const frames = /** @type {NodeJS.CallSite[]} */ (/** @type {unknown} */ (new Error("stack").stack));
+  const files = frames.map((frame) => frame.getFileName() ?? "");
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });
   return files.find((file) => !file.startsWith(__dirname) && !skipped?.test(file)) ?? "";
 }

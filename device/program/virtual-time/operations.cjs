@@ -1,8 +1,10 @@
 "use strict";
 /** Gives asynchronous operations a duration and an order from the seed. */
 
+/** @import { Method } from "./internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { agenda } = require("./agenda.cjs");
+const { defined } = require("./defined.cjs");
 const { createRandom } = require("./seeded.cjs");
 const { currentStep, isReleased } = require("./turns.cjs");
 
@@ -30,10 +32,11 @@ function schedule(work) {
   if (isReleased()) return work((notify) => notify());
   const position = last.step === currentStep() ? last.position + 1 : 0;
   const isTimed = position < longChain.length || random() < longChain.timedShare;
-  const durationMs = isTimed ? durationsMs[below(durationsMs.length)] : 0;
+  const durationMs = isTimed ? defined(durationsMs[below(durationsMs.length)]) : 0;
   const endMs = agenda.nowMs + durationMs;
   const endRank = random();
   const context = new AsyncResource("Operation");
+  /** @param {() => void} notify */
   const complete = (notify) => {
     const run = () => {
       agenda.pendingOperations -= 1;
@@ -50,7 +53,7 @@ function schedule(work) {
  * Schedules an operation that returns a promise.
  *
  * @template Result
- * @param {() => Promise<Result>} work
+ * @param {() => Result | Promise<Result>} work
  * @returns {Promise<Result>}
  */
 function schedulePromise(work) {
@@ -69,7 +72,7 @@ function schedulePromise(work) {
 /**
  * Calls a function at once, but delays its callback or promise. Suits work without side effects.
  *
- * @param {Function} original
+ * @param {Method} original
  * @param {unknown[]} args
  */
 function delayResult(original, args) {
@@ -81,7 +84,9 @@ function delayResult(original, args) {
     result.catch(() => undefined);
     return schedulePromise(() => result);
   }
+  /** @type {Method | undefined} */
   let onResults;
+  /** @type {Promise<unknown[]>} */
   const finished = new Promise((resolve) => {
     onResults = (...results) => resolve(results);
   });
@@ -90,6 +95,7 @@ function delayResult(original, args) {
   return returned;
 }
 
+/** @param {number} limit */
 function below(limit) {
   return Math.floor(random() * limit);
 }

@@ -10,6 +10,7 @@ const { intercept, isCalledByLoader } = require("./intercept.cjs");
 
 const realNowMs = performance.now.bind(performance);
 
+/** @type {[RegExp, string][]} */
 const activitiesByResource = [
   [/ProcessWrap/, "starts other processes"],
   [/FSEventWrap|StatWatcher/, "watches files"],
@@ -36,6 +37,7 @@ let waitedMs = null;
  * @param {boolean} hasNetwork Whether sockets are simulated.
  */
 function watchOutside(hasNetwork) {
+  /** @type {{ prototype: { unref(): unknown } }[]} */
   const resources = [require("node:child_process").ChildProcess];
   if (!hasNetwork) {
     activitiesByResource.unshift([/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "uses the network"]);

@@ -50,7 +50,7 @@ class Pipe {
   /** A length that ends with a whole character of UTF-8, whose further bytes begin with the bits 10. */
   #drawCut() {
     let length = 1 + Math.floor(random() * this.#unread.length);
-    while (length < this.#unread.length && this.#unread[length] >> 6 === 0b10) length += 1;
+    while (length < this.#unread.length && this.#unread.readUInt8(length) >> 6 === 0b10) length += 1;
     return length;
   }
 }

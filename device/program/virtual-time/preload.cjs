@@ -4,13 +4,17 @@
  * node, with `--require`. The folder may import only Node's own modules, because confined programs get a copy of it.
  */
 
+/** @import { DenoGlobal } from "./internals.ts" */
 const { fstatSync, readFileSync, realpathSync } = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
 const { isMainThread } = require("node:worker_threads");
 
 const [, entry = ""] = process.argv;
 /** Deno loads this file too, but may deny access to the environment. */
-const isDenied = "Deno" in globalThis && globalThis.Deno.permissions.querySync({ name: "env" }).state !== "granted";
+const isDenied =
+  "Deno" in globalThis &&
+  /** @type {typeof globalThis & DenoGlobal} */ (globalThis).Deno.permissions.querySync({ name: "env" }).state !==
+    "granted";
 const isFormerRun = !isDenied && "ADRIFT_FORMER_TIME" in process.env;
 
 /** Programs that only start the real one. A server's command may also be that of a package, so these are listed. */

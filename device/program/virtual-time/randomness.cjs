@@ -8,20 +8,25 @@ const { createRandom } = require("./seeded.cjs");
 
 const random = createRandom();
 
+/** @typedef {Parameters<typeof crypto.randomFillSync>} FillArgs */
+
 /** Replaces `Math.random`, and the random bytes, integers and UUIDs of `crypto`. */
 function replaceRandomness() {
   const { randomFillSync } = crypto;
-  const fillChecked = (args) => fill(randomFillSync(...args), ...args.slice(1));
+  /** @param {FillArgs} args */
+  const fillChecked = (args) => fill(randomFillSync(...args), args[1], args[2]);
   intercept(Math, "random", random);
   intercept(crypto, "randomFillSync", (_original, args) => fillChecked(args));
-  intercept(crypto, "randomFill", (original, args) =>
+  intercept(crypto, "randomFill", (original, /** @type {FillArgs} */ args) =>
     typeof args.at(-1) === "function" ? answer(args, fillChecked) : original(...args),
   );
-  intercept(crypto, "randomBytes", (original, args) => answer(args, (given) => fill(original(...given))));
-  intercept(crypto, "randomInt", (original, args) =>
+  intercept(crypto, "randomBytes", (/** @type {(size: number) => Buffer} */ original, args) =>
+    answer(args, (given) => fill(original(...given))),
+  );
+  intercept(crypto, "randomInt", (original, /** @type {[number, number?]} */ args) =>
     answer(args, (given) => {
       original(...given);
-      const [min, max] = given[1] === undefined ? [0, given[0]] : given;
+      const [min, max] = given[1] === undefined ? [0, given[0]] : [given[0], given[1]];
       return min + below(max - min);
     }),
   );
@@ -31,36 +36,48 @@ function replaceRandomness() {
   replaceUuid(crypto, "randomUUIDv7", 7);
 }
 
-/** Returns the drawn value, or passes it to the callback if the arguments end with one. */
+/**
+ * Returns the drawn value, or passes it to the callback if the arguments end with one.
+ *
+ * @type {<Args extends unknown[]>(args: Args, draw: (given: Args) => unknown) => unknown}
+ */
 function answer(args, draw) {
   const callback = args.at(-1);
   if (typeof callback !== "function") return draw(args);
-  const value = draw(args.slice(0, -1));
+  const value = draw(/** @type {typeof args} */ (args.slice(0, -1)));
   schedule((complete) => complete(() => process.nextTick(callback, null, value)));
 }
 
-/** `offset` and `size` count the elements of `target`. */
+/**
+ * `offset` and `size` count the elements of `target`.
+ *
+ * @template {ArrayBuffer | ArrayBufferView} Target
+ * @param {Target} target
+ */
 function fill(target, offset = 0, size = Number.POSITIVE_INFINITY) {
-  const width = target.BYTES_PER_ELEMENT ?? 1;
-  const all = new Uint8Array(target.buffer ?? target, target.byteOffset, target.byteLength);
+  const width = "BYTES_PER_ELEMENT" in target ? Number(target.BYTES_PER_ELEMENT) : 1;
+  const all = ArrayBuffer.isView(target)
+    ? new Uint8Array(target.buffer, target.byteOffset, target.byteLength)
+    : new Uint8Array(target);
   const bytes = all.subarray(offset * width, (offset + size) * width);
   for (let at = 0; at < bytes.length; at += 1) bytes[at] = random() * 2 ** 32;
   return target;
 }
 
-/** One draw has 32 bits, and `limit` may have 48. */
+/** @type {(limit: number) => number} One draw has 32 bits, and `limit` may have 48. */
 function below(limit) {
   if (limit <= 2 ** 32) return Math.floor(random() * limit);
   return (below(2 ** 21) * 2 ** 32 + below(2 ** 32)) % limit;
 }
 
+/** @type {(owner: object, name: string, version: 4 | 7) => void} */
 function replaceUuid(owner, name, version) {
   intercept(owner, name, (original, args) => {
     original(...args);
     const bytes = fill(Buffer.alloc(16));
     if (version === 7) bytes.writeUIntBE(Date.now(), 0, 6);
-    bytes[6] = (bytes[6] & 0x0f) | (version << 4);
-    bytes[8] = (bytes[8] & 0x3f) | 0x80;
+    bytes[6] = (bytes.readUInt8(6) & 0x0f) | (version << 4);
+    bytes[8] = (bytes.readUInt8(8) & 0x3f) | 0x80;
     return bytes.toString("hex").replace(/(.{8})(.{4})(.{4})(.{4})(.{12})/, "$1-$2-$3-$4-$5");
   });
 }

@@ -1,6 +1,7 @@
 "use strict";
 /** Lets asynchronous compression and cryptography take virtual time. */
 
+/** @import { Codec } from "./internals.ts" */
 const crypto = require("node:crypto");
 const { intercept, nativeBinding } = require("./intercept.cjs");
 const { delayResult, schedule } = require("./operations.cjs");
@@ -24,6 +25,7 @@ const cryptoFunctions = [
 /** Intercepts the work that Node does in other threads, except for files. */
 function delayThreadPool() {
   for (const name of cryptoFunctions) intercept(crypto, name, delayResult);
+  /** @type {object} */
   const subtle = Object.getPrototypeOf(crypto.subtle);
   for (const name of Object.keys(subtle)) intercept(subtle, name, delayResult);
   for (const { prototype } of Object.values(nativeBinding("zlib") ?? {})) {
@@ -31,9 +33,13 @@ function delayThreadPool() {
   }
 }
 
-/** All functions and streams of zlib pass their chunks to the `write` of a native codec, one at a time. */
+/**
+ * All functions and streams of zlib pass their chunks to the `write` of a native codec, one at a time.
+ *
+ * @type {(prototype: Partial<Codec>) => void}
+ */
 function delayCodec(prototype) {
-  /** For each codec with a delayed write: that call, and those that must follow it. */
+  /** @type {WeakMap<object, (() => unknown)[]>} For each codec with a delayed write: that call, and those that must follow it. */
   const delayed = new WeakMap();
   intercept(prototype, "write", (write, args, codec) => {
     const calls = [() => write(...args)];
@@ -47,7 +53,7 @@ function delayCodec(prototype) {
   });
   // A write to a closed codec would abort the process.
   intercept(prototype, "close", (close, _args, codec) => {
-    if (delayed.has(codec)) delayed.get(codec).push(close);
+    if (delayed.has(codec)) delayed.get(codec)?.push(close);
     else close();
   });
 }

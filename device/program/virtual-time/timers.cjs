@@ -1,6 +1,8 @@
 "use strict";
 /** Timers in virtual time. Invalid arguments go to Node's own functions, which report them. Immediates stay real. */
 
+/** @import { Event } from "./agenda.cjs" */
+/** @import { Method } from "./internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const timers = require("node:timers");
 const promises = require("node:timers/promises");
@@ -9,6 +11,8 @@ const { intercept, isCalledByLoader } = require("./intercept.cjs");
 const { stayBusy } = require("./turns.cjs");
 
 const realWait = promises.setTimeout;
+
+/** @typedef {[delayMs: number, value?: unknown, options?: import("node:timers").TimerOptions | undefined]} WaitArgs */
 
 /** @type {Map<string, Timeout>} The running timers that the program has converted to a number. */
 const timersById = new Map();
@@ -22,9 +26,15 @@ class Timeout {
   #isRepeated;
   #hasRef = true;
   #isClosed = false;
-  /** Its next expiry; `null` if there is none. */
+  /** @type {Event | null} Its next expiry; `null` if there is none. */
   #event = null;
 
+  /**
+   * @param {boolean} isRepeated
+   * @param {Method} callback
+   * @param {number} delay
+   * @param {unknown[]} args
+   */
   constructor(isRepeated, callback, delay, ...args) {
     this.#isRepeated = isRepeated;
     this.#callback = callback.bind(this, ...args);
@@ -36,6 +46,7 @@ class Timeout {
   refresh() {
     if (this.#isClosed) return this;
     this.#cancel();
+    /** @type {Event} */
     const event = { atMs: agenda.nowMs + this.#delayMs, rank: 0, timer: this, run: () => this.#expire(event) };
     this.#event = event;
     agenda.add(event);
@@ -77,6 +88,7 @@ class Timeout {
     this.#event = null;
   }
 
+  /** @param {Event} event */
   #expire(event) {
     // An earlier timer of the same step may have closed or refreshed this one.
     if (event !== this.#event) return;
@@ -89,13 +101,13 @@ class Timeout {
 
 /** Replaces the global timers, those of `node:timers` and `node:timers/promises`, `AbortSignal.timeout` and `Atomics.wait`. */
 function replaceTimers() {
-  for (const name of ["setTimeout", "setInterval"]) {
-    intercept(timers, name, (start, args) =>
+  for (const name of /** @type {const} */ (["setTimeout", "setInterval"])) {
+    intercept(timers, name, (start, /** @type {[Method, number, ...unknown[]]} */ args) =>
       typeof args[0] === "function" ? new Timeout(name === "setInterval", ...args) : start(...args),
     );
-    globalThis[name] = timers[name];
+    Object.assign(globalThis, { [name]: timers[name] });
   }
-  for (const name of ["clearTimeout", "clearInterval"]) {
+  for (const name of /** @type {const} */ (["clearTimeout", "clearInterval"])) {
     intercept(timers, name, (clear, [given]) => {
       const timer = typeof given === "object" ? given : timersById.get(String(given));
       if (timer instanceof Timeout) timer.close();
@@ -103,8 +115,12 @@ function replaceTimers() {
     });
     globalThis[name] = timers[name];
   }
-  intercept(promises, "setTimeout", (start, args) => (canStart(...args) ? wait(...args) : start(...args)));
-  intercept(promises, "setInterval", (start, args) => (canStart(...args) ? ticks(...args) : start(...args)));
+  intercept(promises, "setTimeout", (start, /** @type {WaitArgs} */ args) =>
+    canStart(...args) ? wait(...args) : start(...args),
+  );
+  intercept(promises, "setInterval", (start, /** @type {WaitArgs} */ args) =>
+    canStart(...args) ? ticks(...args) : start(...args),
+  );
   intercept(promises.scheduler, "wait", (_start, [delayMs, options]) =>
     promises.setTimeout(delayMs, undefined, options),
   );
@@ -113,19 +129,22 @@ function replaceTimers() {
   );
   // No other thread can end this wait early.
   intercept(Atomics, "wait", (block, [cells, index, value, timeoutMs]) => {
-    if (!Number.isFinite(timeoutMs) || isCalledByLoader()) return block(cells, index, value, timeoutMs);
+    if (timeoutMs === undefined || !Number.isFinite(timeoutMs) || isCalledByLoader())
+      return block(cells, index, value, timeoutMs);
     const result = block(cells, index, value, 0);
     if (result === "timed-out" && timeoutMs > 0) stayBusy(timeoutMs);
     return result;
   });
 }
 
+/** @type {(...args: WaitArgs) => boolean} */
 function canStart(_delayMs, _value, options = {}) {
   if (typeof options !== "object" || options === null) return false;
   const { signal, ref = true } = options;
   return typeof ref === "boolean" && (signal === undefined || signal?.aborted === false);
 }
 
+/** @type {(...args: WaitArgs) => Promise<unknown>} */
 function wait(delayMs, value, { signal, ref = true } = {}) {
   return new Promise((resolve) => {
     const end = () => {
@@ -139,9 +158,10 @@ function wait(delayMs, value, { signal, ref = true } = {}) {
   });
 }
 
-/** As in Node, ticks add up while the consumer is busy. */
+/** @type {(...args: WaitArgs) => AsyncGenerator<unknown>} As in Node, ticks add up while the consumer is busy. */
 async function* ticks(delayMs, value, { signal, ref = true } = {}) {
   let pending = 0;
+  /** @type {((value?: unknown) => void) | undefined} */
   let resume;
   const wake = () => resume?.();
   const tick = () => {
@@ -165,11 +185,12 @@ async function* ticks(delayMs, value, { signal, ref = true } = {}) {
   }
 }
 
-/** Rejects with Node's `AbortError`, whose class is not exported. */
+/** @type {(signal: AbortSignal) => Promise<void>} Rejects with Node's `AbortError`, whose class is not exported. */
 function rejectAsAborted(signal) {
   return realWait(1, undefined, { signal });
 }
 
+/** @param {number} delayMs */
 function abortAfter(delayMs) {
   const controller = new AbortController();
   const abort = () => controller.abort(new DOMException("The operation was aborted due to timeout", "TimeoutError"));

@@ -8,6 +8,7 @@ const { Readable } = require("node:stream");
 const { setImmediate, setInterval } = require("node:timers");
 const { agenda } = require("./agenda.cjs");
 const bench = require("./bench.cjs");
+const { defined } = require("./defined.cjs");
 const { inbox } = require("./inbox.cjs");
 const { intercept } = require("./intercept.cjs");
 const { checkPatience, checkResources, renewPatience } = require("./outside.cjs");
@@ -29,20 +30,20 @@ let reads = 0;
 
 /** Takes over standard input and the end of the event loop. */
 function keepTurns() {
-  const realInput = Object.getOwnPropertyDescriptor(process, "stdin");
+  const realInput = defined(Object.getOwnPropertyDescriptor(process, "stdin"));
   Object.defineProperty(process, "stdin", { configurable: true, enumerable: true, get: openInput });
   // The end of a turn must not overtake buffered output.
-  process.stdout._handle?.setBlocking(true);
+  /** @type {{ _handle?: { setBlocking(isBlocking: boolean): void } }} */ (process.stdout)._handle?.setBlocking(true);
   // Hooks for `serve`. Programs that were bundled with earlier releases call the second one.
-  process[Symbol.for("adrift.virtualTime")] = {
+  Reflect.set(process, Symbol.for("adrift.virtualTime"), {
     wallClockMs: () => readClock() + bench.clockSkewMs(),
     post: bench.post,
-  };
-  process[Symbol.for("adrift.keepOwnTurns")] = () => {
+  });
+  Reflect.set(process, Symbol.for("adrift.keepOwnTurns"), () => {
     release();
     Object.defineProperty(process, "stdin", realInput);
-  };
-  intercept(process, "emit", (emit, args) => {
+  });
+  intercept(process, "emit", (emit, /** @type {unknown[]} */ args) => {
     if (args[0] !== "beforeExit") return emit(...args);
     // The program's own listeners must not run, since it is not about to exit.
     if (isWaiting()) return step();
@@ -125,13 +126,13 @@ function takeActions() {
   if (phase === "loading") return [];
   const due = agenda.takeDue();
   if (due.length > 0) return due.map(({ run }) => run);
-  return input !== null && inbox.isDue ? [() => inbox.deliver(input)] : [];
+  return input !== null && inbox.isDue ? [() => inbox.deliver(defined(input))] : [];
 }
 
-/** Ends the open turn, if there is one, and blocks until the next. */
+/** @type {(wakeMs: number | null) => void} Ends the open turn, if there is one, and blocks until the next. */
 function awaitTurn(wakeMs) {
-  const awaits = agenda.pendingOperations > 0;
-  bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, ...(awaits && { awaits }) });
+  const awaits = agenda.pendingOperations > 0 || undefined;
+  bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, awaits });
   phase = "inTurns";
   const { atMs, line, isRequest, socketEvents } = bench.receive();
   agenda.nowMs = atMs;

@@ -1,6 +1,7 @@
 "use strict";
 /** Puts the two things on virtual time for which Node's HTTP server reads the real clock: the header `Date`, and slow requests. */
 
+/** @import { HiddenFields, HttpConnections, HttpMessage, Method } from "../internals.ts" */
 const { agenda } = require("../agenda.cjs");
 const { intercept } = require("../intercept.cjs");
 
@@ -10,28 +11,40 @@ let isInstalled = false;
 
 /** @param {object} handle That of a connection which the program has just accepted. Has no effect unless it speaks HTTP. */
 function adaptHttpServer(handle) {
-  const { parser, server } = propertyOf(handle, "owner_symbol") ?? {};
-  if (parser === undefined || parser === null) return;
+  const socket = propertyOf(handle, "owner_symbol");
+  if (socket?.parser === undefined || socket.parser === null) return;
+  const { parser, server } = socket;
   if (!isInstalled) install(propertyOf(server, "http.server.connections"));
   const noteStart = () => void startsMs.set(parser, agenda.nowMs);
   noteStart();
   parser[parser.constructor.kOnMessageBegin] = noteStart;
 }
 
-/** Runs only now, because loading `node:http` would slow down the start of every other program. */
+/**
+ * Runs only now, because loading `node:http` would slow down the start of every other program.
+ *
+ * @type {(connections: HttpConnections | undefined) => void}
+ */
 function install(connections) {
   isInstalled = true;
-  intercept(require("node:http").OutgoingMessage.prototype, "_storeHeader", storeHeaderWithDate);
+  intercept(
+    /** @type {HttpMessage} */ (require("node:http").OutgoingMessage.prototype),
+    "_storeHeader",
+    storeHeaderWithDate,
+  );
   if (connections === undefined) return;
-  intercept(Object.getPrototypeOf(connections), "expired", (_original, [headersMs, requestMs], list) =>
+  /** @type {HttpConnections} */
+  const prototype = Object.getPrototypeOf(connections);
+  intercept(prototype, "expired", (_original, [headersMs, requestMs], list) =>
     list.active().filter((parser) => {
-      const waitedMs = agenda.nowMs - startsMs.get(parser);
+      const waitedMs = agenda.nowMs - (startsMs.get(parser) ?? agenda.nowMs);
       const hasHeaders = parser.incoming?.complete === false;
       return (requestMs > 0 && waitedMs > requestMs) || (headersMs > 0 && !hasHeaders && waitedMs > headersMs);
     }),
   );
 }
 
+/** @type {(store: Method, args: unknown[], message: HttpMessage) => unknown} */
 function storeHeaderWithDate(store, args, message) {
   if (!message.sendDate) return store(...args);
   message.sendDate = false;
@@ -46,9 +59,14 @@ function storeHeaderWithDate(store, args, message) {
     message._header = message._header.replace(/(?=\r\n(?:Connection: |\r\n$))/, date);
 }
 
-/** Node keeps its internal fields under symbols. */
+/**
+ * Node keeps its internal fields under symbols.
+ *
+ * @type {<Name extends keyof HiddenFields>(owner: object, name: Name) => HiddenFields[Name] | undefined}
+ */
 function propertyOf(owner, name) {
-  return owner[Object.getOwnPropertySymbols(owner).find(({ description }) => description === name)];
+  const slot = Object.getOwnPropertySymbols(owner).find(({ description }) => description === name);
+  return slot && /** @type {Record<symbol, HiddenFields[typeof name]>} */ (owner)[slot];
 }
 
 module.exports = { adaptHttpServer };

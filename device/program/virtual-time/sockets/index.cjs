@@ -6,12 +6,15 @@
  * code, with their own checks and errors.
  */
 
+/** @import { Bindings } from "../internals.ts" */
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { callerFile, intercept, nativeBinding } = require("../intercept.cjs");
 const { isServer } = require("./machine.cjs");
 
 /** @returns {boolean} Whether Node has granted access to its bindings. */
 function simulateSockets() {
+  /** @type {(keyof Bindings)[]} */
   const bindings = ["tcp_wrap", "udp_wrap", "cares_wrap", "stream_wrap", "pipe_wrap", "tls_wrap", "uv"];
   if (bindings.some((name) => nativeBinding(name) === null)) return false;
   require("./names.cjs").replaceLookups();
@@ -26,15 +29,15 @@ function simulateSockets() {
 
 /** TLS works on the native socket, with its own randomness. A Unix socket leads to a process outside the test. */
 function watchOtherSockets() {
-  intercept(nativeBinding("tls_wrap"), "wrap", (wrap, args) => {
+  intercept(defined(nativeBinding("tls_wrap")), "wrap", (wrap, args) => {
     requestRealTime("uses the network with TLS");
     return wrap(...args);
   });
   for (const name of ["bind", "connect"]) {
-    intercept(nativeBinding("pipe_wrap").Pipe.prototype, name, (original, args) => {
+    intercept(defined(nativeBinding("pipe_wrap")).Pipe.prototype, name, (original, args) => {
       const path = args.find((each) => typeof each === "string");
       // The launcher tsx talks to its child through such a socket.
-      if (/[\\/]tsx-/.test(path)) return original(...args);
+      if (/[\\/]tsx-/.test(path ?? "")) return original(...args);
       requestRealTime(`uses the network through the Unix socket ${path}`);
       return 0;
     });
@@ -43,7 +46,7 @@ function watchOtherSockets() {
 
 /** `fetch` aborts a response that is collected unread. When that happens depends on the machine, so here it never does. */
 function keepUnreadResponses() {
-  /** @type {WeakMap<FinalizationRegistry, boolean>} */
+  /** @type {WeakMap<object, boolean>} */
   const isOfFetch = new WeakMap();
   intercept(FinalizationRegistry.prototype, "register", (register, args, registry) => {
     if (!isOfFetch.has(registry)) isOfFetch.set(registry, /\bundici\b/.test(callerFile()));

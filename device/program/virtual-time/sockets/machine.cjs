@@ -1,7 +1,9 @@
 "use strict";
 /** The addresses and ports of this node's simulated machine. */
 
+/** @import { Place } from "../../protocol/sockets.ts" */
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { createRandom } = require("../seeded.cjs");
 
 /** An HTTP server gets its requests over the network. Any other program reads them from standard input. */
@@ -18,7 +20,6 @@ const loopback = { v4: "127.0.0.1", v6: "::1" };
 const ephemeralPorts = { first: 32_768, count: 28_232 };
 let lastEphemeral = Math.floor(createRandom("ports/")() * ephemeralPorts.count);
 
-/** @typedef {{ address: string, port: number }} Place */
 /** @typedef {{ addresses: string[], port: number, isShared?: boolean }} Binding `isShared` lets other sockets have the port too. */
 
 /** The ports of one protocol. */
@@ -39,6 +40,7 @@ class Ports {
 
   /** @param {Binding} binding */
   isFree({ addresses, port, isShared }) {
+    /** @param {Binding} other */
     const overlaps = (other) => other.port === port && other.addresses.some((each) => addresses.includes(each));
     return [...this.#bindings].every((other) => !overlaps(other) || (isShared && other.isShared));
   }
@@ -79,8 +81,8 @@ class Ports {
  */
 function addressesOf(given, isOnlyV6) {
   const address = withoutMapping(given);
-  if (address === "0.0.0.0") return [ownAddress, loopback.v4];
-  if (address === "::") return isOnlyV6 ? [loopback.v6] : [ownAddress, loopback.v4, loopback.v6];
+  if (address === "0.0.0.0") return [defined(ownAddress), loopback.v4];
+  if (address === "::") return isOnlyV6 ? [loopback.v6] : [defined(ownAddress), loopback.v4, loopback.v6];
   if (address === ownAddress || isLoopback(address)) return [address];
   if (!nodeAddresses.includes(address)) requestRealTime(`uses the network outside the test (${given})`);
   return [];
@@ -91,7 +93,7 @@ function addressesOf(given, isOnlyV6) {
  * @returns {string} The address from which this machine reaches it.
  */
 function sourceFor(destination) {
-  return isLoopback(destination) ? destination : ownAddress;
+  return isLoopback(destination) ? destination : defined(ownAddress);
 }
 
 /**
@@ -110,6 +112,7 @@ function isLoopback(address) {
   return address === loopback.v4 || address === loopback.v6;
 }
 
+/** @param {string} address */
 function withoutMapping(address) {
   return address.replace(/^::ffff:(?=\d+\.)/i, "");
 }

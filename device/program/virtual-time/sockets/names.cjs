@@ -1,9 +1,11 @@
 "use strict";
 /** Name lookups. Only the nodes and `localhost` have names in the simulated network; any other changes the test to real time. */
 
+/** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const os = require("node:os");
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { intercept, nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
 const { isLoopback, loopback, nodeAddresses, nodes, ownAddress, ownName } = require("./machine.cjs");
@@ -12,7 +14,7 @@ const ttlSeconds = 60;
 
 /** Replaces the system's resolver, and the DNS client behind `dns.resolve`. */
 function replaceLookups() {
-  const binding = nativeBinding("cares_wrap");
+  const binding = defined(nativeBinding("cares_wrap"));
   intercept(binding, "getaddrinfo", (_original, [request, name, family]) => {
     if (name.toLowerCase() === "localhost") return answer(request, 0, [family === 6 ? loopback.v6 : loopback.v4]);
     const address = addressOf(name);
@@ -25,7 +27,7 @@ function replaceLookups() {
   });
   const { prototype } = binding.ChannelWrap;
   for (const query of Object.getOwnPropertyNames(prototype).filter((name) => /^(?:query|getHostBy)/.test(name))) {
-    intercept(prototype, query, (_original, [request, name]) => {
+    intercept(prototype, query, (_original, /** @type {[Request, string]} */ [request, name]) => {
       const address = addressOf(name);
       if (address === undefined) return leave(name);
       return query === "queryA" ? answer(request, 0, [address], [ttlSeconds]) : answer(request, "ENODATA");
@@ -35,6 +37,7 @@ function replaceLookups() {
 
 /** Gives the process the name and the address of its node, from which servers often derive what they announce to peers. */
 function replaceHost() {
+  /** @type {(address: string | undefined, netmask: string, bits: number, internal: boolean) => object[]} */
   const interfaceOf = (address, netmask, bits, internal) => [
     { address, netmask, family: "IPv4", mac: "00:00:00:00:00:00", internal, cidr: `${address}/${bits}` },
   ];
@@ -45,18 +48,19 @@ function replaceHost() {
   }));
 }
 
-/** URLs have their host names in lower case. */
+/** @type {(name: string) => string | undefined} URLs have their host names in lower case. */
 function addressOf(name) {
   const index = nodes.includes(name) ? nodes.indexOf(name) : nodes.findIndex((node) => node.toLowerCase() === name);
   return nodeAddresses[index];
 }
 
+/** @type {(request: Request, ...results: unknown[]) => number} */
 function answer(request, ...results) {
   inStep(new AsyncResource("Lookup"), () => request.oncomplete(...results));
   return 0;
 }
 
-/** The lookup gets no answer, since the bench kills this process. */
+/** @type {(name: string) => number} The lookup gets no answer, since the bench kills this process. */
 function leave(name) {
   requestRealTime(`uses the network outside the test (${name})`);
   return 0;

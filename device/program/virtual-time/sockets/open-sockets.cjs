@@ -1,9 +1,11 @@
 "use strict";
 /** The sockets that the bench knows of. It refers to each by an id. */
 
+/** @import { SocketEvent } from "../../protocol/sockets.ts" */
+
 /**
  * @typedef {object} OpenSocket
- * @property {(event: object) => void} receive Takes an event of the bench, and schedules the program's reaction.
+ * @property {(event: SocketEvent) => void} receive Takes an event of the bench, and schedules the program's reaction.
  * @property {boolean} keepsAlive Whether Node would keep the process running for it.
  */
 
@@ -26,7 +28,7 @@ function unregister(id) {
   sockets.delete(id);
 }
 
-/** @param {{ id: number }[]} events Those of a socket that was closed meanwhile are dropped. */
+/** @param {readonly SocketEvent[]} events Those of a socket that was closed meanwhile are dropped. */
 function dispatch(events) {
   for (const event of events) sockets.get(event.id)?.receive(event);
 }

@@ -1,12 +1,14 @@
 "use strict";
 /** The calls on sockets that wait for the next line to the bench. All that a turn writes to a socket leaves together. */
 
-/** @type {object[]} In order. */
+/** @import { SocketCall } from "../../protocol/sockets.ts" */
+
+/** @type {(SocketCall | { id: number, chunks: Buffer[] })[]} In order. One with `chunks` is a write that may still grow. */
 let calls = [];
 /** @type {Map<number, Buffer[]>} By socket: the bytes of its write among these calls. */
 const openWrites = new Map();
 
-/** @param {{ call: string, id: number }} call */
+/** @param {SocketCall} call */
 function callSocket(call) {
   calls.push(call);
 }
@@ -16,17 +18,19 @@ function callSocket(call) {
  * @param {Buffer} bytes Are copied, since the program may reuse them.
  */
 function writeSocket(id, bytes) {
+  const chunks = openWrites.get(id) ?? [];
   if (!openWrites.has(id)) {
-    openWrites.set(id, []);
-    calls.push({ call: "write", id, chunks: openWrites.get(id) });
+    openWrites.set(id, chunks);
+    calls.push({ id, chunks });
   }
-  openWrites.get(id).push(Buffer.from(bytes));
+  chunks.push(Buffer.from(bytes));
 }
 
-/** @returns {object[]} The calls as the bench expects them. */
+/** @returns {SocketCall[]} The calls as the bench expects them. */
 function takeCalls() {
-  const taken = calls.map(({ chunks, ...call }) =>
-    chunks === undefined ? call : { ...call, base64: Buffer.concat(chunks).toString("base64") },
+  /** @type {SocketCall[]} */
+  const taken = calls.map((call) =>
+    "chunks" in call ? { call: "write", id: call.id, base64: Buffer.concat(call.chunks).toString("base64") } : call,
   );
   calls = [];
   openWrites.clear();

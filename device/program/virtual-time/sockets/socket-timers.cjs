@@ -1,6 +1,7 @@
 "use strict";
 /** Puts `socket.setTimeout` on virtual time. Node starts that timer through an internal function, which cannot be replaced. */
 
+/** @import { TimedSocket } from "../internals.ts" */
 const net = require("node:net");
 const timers = require("node:timers");
 const { intercept } = require("../intercept.cjs");
@@ -8,9 +9,10 @@ const { intercept } = require("../intercept.cjs");
 /** Swaps Node's timer for a virtual one, which Node then refreshes and clears as its own. */
 function replaceSocketTimers() {
   const { setTimeout, clearTimeout } = timers;
-  intercept(net.Socket.prototype, "setTimeout", (start, args, socket) => {
+  intercept(/** @type {net.Socket & TimedSocket} */ (net.Socket.prototype), "setTimeout", (start, args, socket) => {
     const slot = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
     start(...args);
+    if (slot === undefined) return socket;
     const real = socket[slot];
     if (typeof real?._onTimeout !== "function") return socket;
     const delayMs = real._idleTimeout;

@@ -4,12 +4,15 @@
  * cuts that in two at any byte, and sometimes delays a read, so that later bytes join it.
  */
 
+/** @import { AsyncResource } from "node:async_hooks" */
+/** @import { TcpHandle } from "../internals.ts" */
+const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { createRandom } = require("../seeded.cjs");
 const { inStep } = require("./handles.cjs");
 const { callSocket } = require("./socket-calls.cjs");
 
-const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = nativeBinding("stream_wrap");
+const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = defined(nativeBinding("stream_wrap"));
 
 const random = createRandom("sockets/");
 const shares = { cut: 1 / 8, delayed: 1 / 16 };
@@ -34,7 +37,11 @@ class StreamReader {
   /** The value of `bytesRead` at the last window update. */
   #reportedBytes = 0;
 
-  /** @param {() => number} idOf The socket gets its id only when it connects. */
+  /**
+   * @param {TcpHandle} handle
+   * @param {AsyncResource} context
+   * @param {() => number} idOf The socket gets its id only when it connects.
+   */
   constructor(handle, context, idOf) {
     this.#handle = handle;
     this.#context = context;
@@ -81,7 +88,7 @@ class StreamReader {
     if (!this.isReading) return;
     if (!this.hasUnread) {
       this.isReading = false;
-      this.#deliver(this.#ending, undefined);
+      this.#deliver(defined(this.#ending), undefined);
       return;
     }
     const chunk = this.#takeChunk();
@@ -95,7 +102,7 @@ class StreamReader {
   }
 
   #takeChunk() {
-    const all = this.#unread.length === 1 ? this.#unread[0] : Buffer.concat(this.#unread);
+    const all = this.#unread.length === 1 ? defined(this.#unread[0]) : Buffer.concat(this.#unread);
     const available = Math.min(all.length, this.userBuffer?.length ?? readBytesMax);
     const length = random() < shares.cut ? 1 + Math.floor(random() * available) : available;
     this.#unread = length < all.length ? [all.subarray(length)] : [];
@@ -107,7 +114,11 @@ class StreamReader {
     return all.subarray(0, length);
   }
 
-  /** Node's callback takes the length, or the error, from a shared array. */
+  /**
+   * Node's callback takes the length, or the error, from a shared array.
+   *
+   * @type {(lengthOrStatus: number, arrayBuffer: ArrayBuffer | undefined) => Uint8Array | undefined}
+   */
   #deliver(lengthOrStatus, arrayBuffer) {
     streamBaseState[kReadBytesOrError] = lengthOrStatus;
     streamBaseState[kArrayBufferOffset] = 0;

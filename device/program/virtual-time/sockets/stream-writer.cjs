@@ -1,19 +1,23 @@
 "use strict";
 /** The sending half of a TCP socket. A write completes at once while the window has room, and otherwise when the peer has read. */
 
+/** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { setImmediate } = require("node:timers");
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
 const { callSocket, writeSocket } = require("./socket-calls.cjs");
 
-const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = nativeBinding("stream_wrap");
+const { streamBaseState, kBytesWritten, kLastWriteWasAsync, kLastWriteErr } = defined(nativeBinding("stream_wrap"));
 
 /** How much may be written that the peer has not read. It stands for the buffers of both machines. */
 const windowBytes = 1 << 20;
 /** Node's implementation of HTTP/2 has native timers and clocks. */
 const http2Preface = Buffer.from("PRI * HTTP/2.0\r\n");
+
+/** @typedef {Partial<Request> & { writeStatus?: null }} WriteRequest Node adds the callback to one that it gets back. */
 
 class StreamWriter {
   bytesWritten = 0;
@@ -21,13 +25,16 @@ class StreamWriter {
   #context;
   #idOf;
   #freeBytes = windowBytes;
-  /** @type {{ rest: Buffer, request: object, context: AsyncResource } | null} Node begins no write before the last has completed. */
+  /** @type {{ rest: Buffer, request: WriteRequest, context: AsyncResource } | null} Node begins no write before the last has completed. */
   #pending = null;
   /** The error of the next write; 0 if the connection is whole. */
   #status = 0;
   #isStopped = false;
 
-  /** @param {() => number} idOf The socket gets its id only when it connects. */
+  /**
+   * @param {AsyncResource} context
+   * @param {() => number} idOf The socket gets its id only when it connects.
+   */
   constructor(context, idOf) {
     this.#context = context;
     this.#idOf = idOf;
@@ -38,7 +45,7 @@ class StreamWriter {
   }
 
   /**
-   * @param {object | null} given Newer versions of Node give no request, and expect one back if the write is pending.
+   * @param {Request | null} given Newer versions of Node give no request, and expect one back if the write is pending.
    * @param {Uint8Array} bytes
    * @returns {number | object}
    */
@@ -54,7 +61,7 @@ class StreamWriter {
     if (rest.length === 0) return 0;
     this.#pending = { rest, request: given ?? { writeStatus: null }, context: new AsyncResource("Write") };
     streamBaseState[kLastWriteWasAsync] = 1;
-    streamBaseState[kLastWriteErr] = 0;
+    if (kLastWriteErr !== undefined) streamBaseState[kLastWriteErr] = 0;
     return given === null ? this.#pending.request : 0;
   }
 
@@ -75,7 +82,7 @@ class StreamWriter {
     });
   }
 
-  /** The connection has broken. A reader has its step first, as in libuv. */
+  /** @type {(status: number) => void} The connection has broken. A reader has its step first, as in libuv. */
   break(status) {
     this.#status = status;
     if (this.#pending !== null) inStep(this.#context, () => this.#isStopped || this.complete(this.#takeStatus()));
@@ -86,11 +93,11 @@ class StreamWriter {
     this.#isStopped = true;
   }
 
-  /** Completes the pending write, if there is one. */
+  /** @type {(status: number) => void} Completes the pending write, if there is one. */
   complete(status) {
     const pending = this.#pending;
     this.#pending = null;
-    pending?.context.runInAsyncScope(() => pending.request.oncomplete(status));
+    pending?.context.runInAsyncScope(() => defined(pending.request.oncomplete).call(pending.request, status));
   }
 
   /** A socket reports its own error only once. */
@@ -100,7 +107,7 @@ class StreamWriter {
     return status;
   }
 
-  /** @returns {Buffer} What does not fit into the window. */
+  /** @type {(bytes: Buffer) => Buffer} Returns what does not fit into the window. */
   #send(bytes) {
     const length = Math.min(bytes.length, this.#freeBytes);
     this.#freeBytes -= length;

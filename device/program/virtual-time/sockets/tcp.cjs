@@ -1,8 +1,11 @@
 "use strict";
 /** A native TCP handle in the simulated network: it listens, or is one end of a connection. Methods return 0 or an error number. */
 
+/** @import { Place, SocketEvent } from "../../protocol/sockets.ts" */
+/** @import { Request, TcpHandle } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { callerFile, nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { adaptHttpServer } = require("./http-server.cjs");
@@ -12,39 +15,45 @@ const { callSocket } = require("./socket-calls.cjs");
 const { StreamReader } = require("./stream-reader.cjs");
 const { StreamWriter } = require("./stream-writer.cjs");
 
-const { TCP, constants } = nativeBinding("tcp_wrap");
+const { TCP, constants } = defined(nativeBinding("tcp_wrap"));
 const ports = new Ports();
 
 /** What libuv and Linux use unless the program gives a value. */
 const keepAliveDefaults = { idleSeconds: 7_200, intervalSeconds: 1, probes: 10 };
 
+/** @type {Record<string, BufferEncoding>} */
 const encodings = { Ascii: "latin1", Latin1: "latin1", Utf8: "utf8", Ucs2: "utf16le" };
 
-/** @type {(handle: object) => TcpSocket} */
+/** @type {(handle: TcpHandle) => TcpSocket} */
 let socketOf;
 
 class TcpSocket {
   #handle;
   #context = new AsyncResource("Socket");
-  /** Set once it listens, connects or is accepted. */
+  /** @type {number | null} Set once it listens, connects or is accepted. */
   #id = null;
   #isV6 = false;
-  /** @type {(import("./machine.cjs").Place & { addresses?: string[] }) | null} */
+  /** @type {(Place & { addresses?: string[], isChosen?: boolean }) | null} */
   #local = null;
-  /** @type {import("./machine.cjs").Place | null} Set when it is connected. */
+  /** @type {Place | null} Set when it is connected. */
   #remote = null;
-  /** Node's request, until the connection is established or has failed. */
+  /**
+   * Node's request, until the connection is established or has failed.
+   *
+   * @type {{ request: Partial<Request>, remote: Place, context: AsyncResource } | null}
+   */
   #connecting = null;
-  /** Set while it listens. */
+  /** @type {(() => void) | null} Set while it listens. */
   #freePort = null;
   #isClosed = false;
   #reader;
   #writer;
 
+  /** @param {TcpHandle} handle */
   constructor(handle) {
     this.#handle = handle;
-    this.#reader = new StreamReader(handle, this.#context, () => this.#id);
-    this.#writer = new StreamWriter(this.#context, () => this.#id);
+    this.#reader = new StreamReader(handle, this.#context, () => defined(this.#id));
+    this.#writer = new StreamWriter(this.#context, () => defined(this.#id));
   }
 
   /** Without this mark, Node's HTTP parser reads through JavaScript. TLS asserts it, just before it changes the test to real time. */
@@ -74,6 +83,7 @@ class TcpSocket {
     return 0;
   }
 
+  /** @type {(address: string, port: number, flags?: number) => number} */
   bind(address, port, flags = 0) {
     const addresses = addressesOf(address, (flags & constants.UV_TCP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
@@ -83,15 +93,17 @@ class TcpSocket {
     return 0;
   }
 
+  /** @type {(address: string, port: number, flags?: number) => number} */
   bind6(address, port, flags) {
     return this.bind(address, port, flags);
   }
 
   listen() {
-    const { addresses, port, isChosen } = this.#local;
+    const { addresses: bound, port, isChosen } = defined(this.#local);
     // No other node could find this port, so it is meant for programs on the real machine.
-    if (!isServer && (!isChosen || addresses.every(isLoopback))) requestRealTime("uses the network of this machine");
+    if (!isServer && (!isChosen || bound?.every(isLoopback))) requestRealTime("uses the network of this machine");
     if (this.#freePort !== null) return 0;
+    const addresses = defined(bound);
     this.#freePort = ports.take({ addresses, port });
     if (this.#freePort === null) return uv.UV_EADDRINUSE;
     this.#id = register(this);
@@ -99,6 +111,7 @@ class TcpSocket {
     return 0;
   }
 
+  /** @type {(request: Request, address: string, port: number) => number} */
   connect(request, address, port) {
     const remote = ports.route(address, port);
     if (remote === null) return 0;
@@ -110,16 +123,19 @@ class TcpSocket {
     return 0;
   }
 
+  /** @type {(request: Request, address: string, port: number) => number} */
   connect6(request, address, port) {
     return this.connect(request, address, port);
   }
 
+  /** @param {object} result */
   getsockname(result) {
     if (this.#local === null) return uv.UV_EBADF;
     Object.assign(result, socketAddress(this.#local, this.#isV6));
     return 0;
   }
 
+  /** @param {object} result */
   getpeername(result) {
     if (this.#remote === null) return uv.UV_ENOTCONN;
     Object.assign(result, socketAddress(this.#remote, this.#isV6));
@@ -138,6 +154,7 @@ class TcpSocket {
     return 0;
   }
 
+  /** @type {(isEnabled: boolean, idleSeconds?: number, intervalSeconds?: number, probes?: number) => number} */
   setKeepAlive(isEnabled, idleSeconds, intervalSeconds, probes) {
     const keepAlive = {
       idleSeconds: idleSeconds || keepAliveDefaults.idleSeconds,
@@ -145,7 +162,8 @@ class TcpSocket {
       probes: probes || keepAliveDefaults.probes,
     };
     // Node calls this again once it is connected.
-    if (this.#remote !== null) callSocket({ call: "keepAlive", id: this.#id, keepAlive: isEnabled ? keepAlive : null });
+    if (this.#remote !== null)
+      callSocket({ call: "keepAlive", id: defined(this.#id), keepAlive: isEnabled ? keepAlive : null });
     return 0;
   }
 
@@ -164,27 +182,39 @@ class TcpSocket {
     return this.#reader.hasUnread;
   }
 
+  /** @param {Uint8Array} buffer */
   useUserBuffer(buffer) {
     this.#reader.userBuffer = buffer;
   }
 
+  /** @type {(request: Request | null, bytes: Uint8Array) => number | object} */
   writeBuffer(request, bytes) {
     return this.#remote === null ? uv.UV_EBADF : this.#writer.write(request, bytes);
   }
 
-  /** @param {unknown[]} chunks Unless `areBuffers`, each chunk is followed by its encoding. */
+  /**
+   * @param {Request | null} request
+   * @param {(Buffer | string)[]} chunks Unless `areBuffers`, each chunk is followed by its encoding.
+   * @param {boolean} areBuffers
+   */
   writev(request, chunks, areBuffers) {
-    const bufferOf = (chunk, at) => (typeof chunk === "string" ? Buffer.from(chunk, chunks[at + 1]) : chunk);
-    const buffers = areBuffers ? chunks : chunks.flatMap((chunk, at) => (at % 2 === 0 ? [bufferOf(chunk, at)] : []));
+    /** @type {(chunk: Buffer | string, at: number) => Buffer} */
+    const bufferOf = (chunk, at) =>
+      typeof chunk === "string" ? Buffer.from(chunk, /** @type {BufferEncoding} */ (chunks[at + 1])) : chunk;
+    const buffers = areBuffers
+      ? /** @type {Buffer[]} */ (chunks)
+      : chunks.flatMap((chunk, at) => (at % 2 === 0 ? [bufferOf(chunk, at)] : []));
     return this.writeBuffer(request, Buffer.concat(buffers));
   }
 
+  /** @param {Request} request */
   shutdown(request) {
     if (this.#remote === null) return uv.UV_ENOTCONN;
     this.#writer.end(() => request.oncomplete(0));
     return 0;
   }
 
+  /** @param {() => void} onClosed */
   reset(onClosed) {
     if (this.#writer.hasEnded) {
       this.#handle.close(onClosed);
@@ -201,6 +231,7 @@ class TcpSocket {
     return () => this.#writer.complete(uv.UV_ECANCELED);
   }
 
+  /** @param {SocketEvent} event */
   receive(event) {
     const { kind } = event;
     if (kind === "accepted") this.#accept(event);
@@ -211,6 +242,7 @@ class TcpSocket {
     else if (kind === "error") this.#break(uv[`UV_${event.code}`]);
   }
 
+  /** @param {boolean} isReset */
   #release(isReset) {
     if (this.#isClosed) return;
     this.#isClosed = true;
@@ -222,7 +254,11 @@ class TcpSocket {
     callSocket({ call: isReset ? "reset" : "close", id: this.#id });
   }
 
-  /** The new socket exists at once, since further events for it may follow in the same turn. */
+  /**
+   * The new socket exists at once, since further events for it may follow in the same turn.
+   *
+   * @type {(event: SocketEvent & { kind: "accepted" }) => void}
+   */
   #accept({ acceptedId, local, remote }) {
     const handle = new TCP(constants.SOCKET);
     const socket = socketOf(handle);
@@ -237,8 +273,9 @@ class TcpSocket {
     });
   }
 
+  /** @param {number} status */
   #finishConnect(status) {
-    const { request, remote, context } = this.#connecting;
+    const { request, remote, context } = defined(this.#connecting);
     this.#connecting = null;
     if (status === 0) this.#remote = remote;
     inStep(context, () => {
@@ -246,7 +283,7 @@ class TcpSocket {
     });
   }
 
-  /** As in Linux, a reset after the peer's FIN shows only when the program writes. */
+  /** @type {(status: number) => void} As in Linux, a reset after the peer's FIN shows only when the program writes. */
   #break(status) {
     const writeStatus = this.#reader.hasEnded && status === uv.UV_ECONNRESET ? uv.UV_EPIPE : status;
     this.#reader.end(status);
@@ -255,13 +292,16 @@ class TcpSocket {
 }
 
 for (const [name, encoding] of Object.entries(encodings)) {
-  TcpSocket.prototype[`write${name}String`] = function (request, text) {
+  /** @type {(this: TcpSocket, request: Request | null, text: string) => number | object} */
+  const write = function (request, text) {
     return this.writeBuffer(request, Buffer.from(text, encoding));
   };
+  Reflect.set(TcpSocket.prototype, `write${name}String`, write);
 }
 
 /** Replaces the methods of Node's TCP handles. */
 function replaceTcp() {
+  /** @type {(keyof TcpSocket)[]} */
   const getters = ["isStreamBase", "bytesRead", "bytesWritten", "writeQueueSize"];
   const others = ["constructor", "close", ...getters];
   const methods = Object.getOwnPropertyNames(TcpSocket.prototype).filter((name) => !others.includes(name));

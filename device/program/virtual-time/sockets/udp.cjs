@@ -1,16 +1,19 @@
 "use strict";
 /** A native UDP handle in the simulated network. Methods return 0 or an error number. */
 
+/** @import { Place, SocketEvent } from "../../protocol/sockets.ts" */
+/** @import { UdpHandle } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { constants: system } = require("node:os");
 const { requestRealTime } = require("../bench.cjs");
+const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { Ports, addressesOf, socketAddress, sourceFor } = require("./machine.cjs");
 const { register, unregister } = require("./open-sockets.cjs");
 const { callSocket } = require("./socket-calls.cjs");
 
-const { UDP, constants } = nativeBinding("udp_wrap");
+const { UDP, constants } = defined(nativeBinding("udp_wrap"));
 const ports = new Ports();
 
 const payloadBytesMax = { v4: 65_507, v6: 65_527 };
@@ -30,16 +33,19 @@ const optionMethods = [
 class UdpSocket {
   #handle;
   #context = new AsyncResource("Socket");
-  /** These four are set when it is bound. */
+  /** @type {number | null} This and the next three are set when it is bound. */
   #id = null;
+  /** @type {Place | null} */
   #local = null;
   #isV6 = false;
+  /** @type {(() => void) | null} */
   #freePort = null;
-  /** @type {import("./machine.cjs").Place | null} Set while it is connected. */
+  /** @type {Place | null} Set while it is connected. */
   #remote = null;
   #isReceiving = false;
   #bufferBytes = { receive: bufferBytesDefault, send: bufferBytesDefault };
 
+  /** @param {UdpHandle} handle */
   constructor(handle) {
     this.#handle = handle;
   }
@@ -53,6 +59,7 @@ class UdpSocket {
     return 0;
   }
 
+  /** @type {(address: string, givenPort: number, flags?: number) => number} */
   bind(address, givenPort, flags = 0) {
     const addresses = addressesOf(address, (flags & constants.UV_UDP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
@@ -67,6 +74,7 @@ class UdpSocket {
     return 0;
   }
 
+  /** @type {(address: string, port: number) => number} */
   connect(address, port) {
     this.#remote = ports.route(address, port);
     return 0;
@@ -77,6 +85,7 @@ class UdpSocket {
     return 0;
   }
 
+  /** @param {object} result */
   getsockname(result) {
     if (this.#local === null) return uv.UV_EBADF;
     const address = this.#remote === null ? this.#local.address : sourceFor(this.#remote.address);
@@ -84,21 +93,26 @@ class UdpSocket {
     return 0;
   }
 
+  /** @param {object} result */
   getpeername(result) {
     if (this.#remote === null) return uv.UV_ENOTCONN;
     Object.assign(result, socketAddress(this.#remote, this.#isV6));
     return 0;
   }
 
-  /** @returns {number} The length plus 1, which tells Node that the datagram has left. A connected socket gets no address. */
+  /**
+   * Returns the length plus 1, which tells Node that the datagram has left. A connected socket gets no address.
+   *
+   * @type {(request: unknown, chunks: Uint8Array[], count: number, port: number, address: unknown) => number}
+   */
   send(_request, chunks, _count, port, address) {
     const bytes = Buffer.concat(chunks);
     if (bytes.length > payloadBytesMax[this.#isV6 ? "v6" : "v4"]) return uv.UV_EMSGSIZE;
     const remote = typeof address === "string" ? ports.route(address, port) : this.#remote;
     if (remote !== null) {
-      const local = { address: sourceFor(remote.address), port: this.#local.port };
+      const local = { address: sourceFor(remote.address), port: defined(this.#local).port };
       const isConnected = this.#remote !== null;
-      callSocket({ call: "send", id: this.#id, local, remote, isConnected, base64: bytes.toString("base64") });
+      callSocket({ call: "send", id: defined(this.#id), local, remote, isConnected, base64: bytes.toString("base64") });
     }
     return bytes.length + 1;
   }
@@ -118,11 +132,16 @@ class UdpSocket {
     return this.#local === null ? uv.UV_EBADF : 0;
   }
 
+  /** @param {number} hops */
   setTTL(hops) {
     return hops >= 1 && hops <= 255 ? this.setOption() : uv.UV_EINVAL;
   }
 
-  /** A size of 0 only reads it. A failure is described in `error`. */
+  /**
+   * A size of 0 only reads it. A failure is described in `error`.
+   *
+   * @type {(bytes: number, isForReceiving: boolean, error: object) => number | undefined}
+   */
   bufferSize(bytes, isForReceiving, error) {
     if (this.#local === null) {
       const syscall = `uv_${isForReceiving ? "recv" : "send"}_buffer_size`;
@@ -142,10 +161,13 @@ class UdpSocket {
     callSocket({ call: "close", id: this.#id });
   }
 
-  receive({ kind, code, remote, base64 }) {
+  /** @param {SocketEvent} event */
+  receive(event) {
     inStep(this.#context, () => {
       if (!this.#isReceiving) return;
-      if (kind === "error") return void this.#handle.onmessage(uv[`UV_${code}`], this.#handle);
+      if (event.kind === "error") return void this.#handle.onmessage(uv[`UV_${event.code}`], this.#handle);
+      if (event.kind !== "datagram") return;
+      const { remote, base64 } = event;
       const peer = this.#remote ?? remote;
       if (peer.address !== remote.address || peer.port !== remote.port) return;
       const bytes = Buffer.from(base64, "base64");
@@ -154,13 +176,14 @@ class UdpSocket {
   }
 }
 
-for (const name of ["bind", "connect", "send"]) UdpSocket.prototype[`${name}6`] = UdpSocket.prototype[name];
-for (const name of optionMethods) UdpSocket.prototype[name] = UdpSocket.prototype.setOption;
+for (const name of /** @type {const} */ (["bind", "connect", "send"]))
+  Reflect.set(UdpSocket.prototype, `${name}6`, UdpSocket.prototype[name]);
+for (const name of optionMethods) Reflect.set(UdpSocket.prototype, name, UdpSocket.prototype.setOption);
 for (const name of multicastMethods) {
-  UdpSocket.prototype[name] = () => {
+  Reflect.set(UdpSocket.prototype, name, () => {
     requestRealTime("uses the network with multicast");
     return 0;
-  };
+  });
 }
 
 /** Replaces the methods of Node's UDP handles. */

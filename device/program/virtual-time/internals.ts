@@ -1,0 +1,143 @@
+/** The parts of Node that the preload uses and `@types/node` lacks. No compiler checks these shapes: the system tests do. */
+
+import type { OutgoingMessage } from "node:http";
+
+/** A function whose arguments and result are only passed on. */
+export type Method = (...args: unknown[]) => unknown;
+
+/** The signature of a method: the last one if it has several, and `Method` if it is not declared. */
+export type MethodOf<Owner, Name> = Name extends keyof Owner
+  ? Owner[Name] extends (...args: infer Args) => infer Result
+    ? (...args: Args) => Result
+    : Method
+  : Method;
+
+/** A native class. */
+export type Class<Instance> = { readonly prototype: Instance; new (...args: unknown[]): Instance };
+
+/** Node's object for a pending native call. */
+export type Request = { oncomplete: Method };
+
+/** The results of `process.binding`. */
+export type Bindings = {
+  fs: FsBinding;
+  spawn_sync: { spawn(options: { args: string[] }): { status: number | null } };
+  zlib: Record<string, { prototype?: Partial<Codec> }>;
+  uv: Record<`UV_${ErrorCode}`, number>;
+  tcp_wrap: { TCP: Class<TcpHandle>; constants: Record<"SOCKET" | "UV_TCP_IPV6ONLY", number> };
+  udp_wrap: { UDP: Class<UdpHandle>; constants: Record<"UV_UDP_IPV6ONLY", number> };
+  stream_wrap: Record<"kReadBytesOrError" | "kArrayBufferOffset" | "kBytesWritten" | "kLastWriteWasAsync", number> & {
+    streamBaseState: Int32Array;
+    /** Only in newer versions. */
+    kLastWriteErr?: number;
+  };
+  cares_wrap: {
+    getaddrinfo(request: Request, name: string, family: number): number;
+    getnameinfo(request: Request, address: string, port: number): number;
+    ChannelWrap: Class<object>;
+  };
+  pipe_wrap: { Pipe: Class<object> };
+  tls_wrap: { wrap: Method };
+};
+
+type ErrorCode =
+  | `E${"ADDRINUSE" | "ADDRNOTAVAIL" | "CONNREFUSED" | "CONNRESET" | "NOTCONN" | "TIMEDOUT"}`
+  | `E${"AI_NODATA" | "BADF" | "CANCELED" | "INVAL" | "MSGSIZE" | "OF" | "PIPE"}`;
+
+/** An asynchronous call ends with an `FSReqCallback` or with `kUsePromises`. */
+export type FsBinding = FileFunctions & {
+  readonly FSReqCallback: Class<Request>;
+  readonly FileHandle: Class<{ close(): Promise<void> }>;
+  readonly kUsePromises: symbol;
+  close(descriptor: number): void;
+  [job: `${string}Job`]: Class<Job>;
+};
+
+/** The native functions that change files, with their results on success. Older versions lack some. */
+export type FileFunctions = {
+  open(path: NativePath, flags: number, mode: number): number;
+  openFileHandle(path: NativePath, flags: number): { fd: number };
+  readFileUtf8(file: NativePath | number, flags: number): string;
+  writeBuffer(descriptor: number, bytes: Uint8Array, offset: number, length: number, position: Position): number;
+  writeBuffers(descriptor: number, chunks: Uint8Array[], position: Position): number;
+  writeString(descriptor: number, text: string, position: Position): number;
+  writeFileUtf8(file: NativePath | number, text: string, flags: number, mode: number): void;
+  ftruncate(descriptor: number, length: number): void;
+  mkdtemp(prefix: NativePath): NativePath;
+  mkstemp(prefix: NativePath): [path: NativePath, descriptor: number];
+} & Record<"fsync" | "fdatasync", (descriptor: number, request?: Request | symbol) => unknown> &
+  Record<"unlink" | "rmdir" | "rmSync" | "mkdir", (path: NativePath) => unknown> &
+  Record<
+    "rename" | "link" | "symlink" | "copyFile" | "cpSyncOverrideFile" | "cpSyncCopyDir",
+    (from: NativePath, to: NativePath) => void
+  >;
+
+/** A path, after Node has validated it. */
+export type NativePath = string | Uint8Array;
+
+/** Without one, or with -1, a write is at the descriptor's own. */
+export type Position = number | bigint | null | undefined;
+
+/** Several system calls in one request. */
+export type Job = { run: Method; ondone: Method };
+
+/** The native half of a stream of zlib. */
+export type Codec = { write: Method; close(): void };
+
+/** What TCP and UDP handles share. */
+export type Handle = { close(onClosed?: () => void): void; getAsyncId(): number; hasRef(): boolean };
+
+/** Node sets the callbacks. `onread` returns the next buffer if the socket has the option `onread`. */
+export type TcpHandle = Handle & {
+  reset(): number;
+  onconnection(status: number, accepted: TcpHandle): void;
+  onread(bytes: ArrayBuffer | undefined): Uint8Array | undefined;
+};
+
+/** Node sets the callback. */
+export type UdpHandle = Handle & {
+  onmessage(lengthOrStatus: number, handle: UdpHandle, bytes?: Buffer, sender?: object): void;
+};
+
+/** Node's fields under private symbols, by the symbol's description. */
+export type HiddenFields = {
+  /** Of a TCP handle: its socket, which has a parser if it belongs to an HTTP server. */
+  owner_symbol: { parser?: HttpParser | null; server: object };
+  "http.server.connections": HttpConnections;
+};
+
+/** Its callbacks have numbers. */
+export type HttpParser = {
+  readonly constructor: { readonly kOnMessageBegin: number };
+  readonly incoming: { readonly complete: boolean } | null;
+  [callback: number]: () => void;
+};
+
+/** The parsers of a server's connections. */
+export type HttpConnections = {
+  active(): HttpParser[];
+  expired(headersMs: number, requestMs: number): HttpParser[];
+};
+
+/** `_header` is set by `_storeHeader`. */
+export type HttpMessage = OutgoingMessage & { _header: string; _storeHeader: Method };
+
+/** A `net.Socket`, with its timer under a symbol. */
+export type TimedSocket = {
+  _onTimeout(): void;
+  [slot: symbol]: (NodeJS.Timeout & { _onTimeout?: unknown; _idleTimeout?: number }) | null;
+};
+
+/** A connection of `node:sqlite` or better-sqlite3. */
+export type SqliteConnection = {
+  readonly function?: (name: string, options: object, compute: Method) => void;
+  prepare(sql: string): SqliteStatement;
+};
+
+/** `node:sqlite` has the first switch for bigints, and better-sqlite3 the second. */
+export type SqliteStatement = Record<"setReadBigInts" | "safeIntegers", (isEnabled: boolean) => void> & {
+  get(...args: unknown[]): { result: unknown };
+};
+
+/** Deno's global object. */
+export type DenoGlobal = { Deno: { permissions: { querySync(request: { name: string }): { state: string } } } };
