@@ -43,6 +43,9 @@ const directWriters = [
   // The user's own command keeps the terminal, and a node's output is its protocol.
   "controller/bench/running/hold.ts",
   "device/program/serve.ts",
+  "device/program/virtual-time/bench.cjs",
+  "device/program/virtual-time/former.cjs",
+  "device/program/virtual-time/turns.cjs",
   // Its output goes to a node's log.
   "controller/tester/clients/http/adapter-server.ts",
   "controller/bench/agents/agent-process.ts",
@@ -63,7 +66,7 @@ const usersOfMathRandom = [
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 const files = projectFiles().map((path) => ({ path, text: readFileSync(join(root, path), "utf8") }));
-const code = files.filter(({ path }) => /\.(tsx?|mjs)$/.test(path));
+const code = files.filter(({ path }) => /\.(tsx?|[cm]js)$/.test(path));
 const documents = files.filter(({ path }) => path.endsWith(".md"));
 
 type File = (typeof files)[number];
@@ -149,6 +152,11 @@ describe("house rules", () => {
 
   test("no file turns off the check of types", () => {
     expect(linesMatching(code, /@ts-[n]ocheck/)).toEqual([]);
+  });
+
+  test("the types in the preload's comments have no escape from the check, which Biome cannot see there", () => {
+    const preload = code.filter(({ path }) => path.endsWith(".cjs"));
+    expect(linesMatching(preload, /@ts-|@\w+ \{(?:[*?]\}|.*\b(?:any|Function|Object)\b.*\})/)).toEqual([]);
   });
 
   test("assertions compare plain data, because differences between instances of Raft cannot be printed", () => {

@@ -3,7 +3,14 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { posix, sep } from "node:path";
 import { parse } from "@babel/parser";
-import { getOuterBindingIdentifiers, type Identifier, type Node, type StringLiteral, traverseFast } from "@babel/types";
+import {
+  getOuterBindingIdentifiers,
+  type Identifier,
+  isIdentifier,
+  type Node,
+  type StringLiteral,
+  traverseFast,
+} from "@babel/types";
 
 /** The import of another file of the checkout. */
 export type Import = { readonly line: number; readonly target: string; readonly names: readonly string[] };
@@ -21,12 +28,13 @@ export function codeIn(folder: string): string[] {
 
 /** Whether `readSource` can parse a file. */
 export function isCode(path: string): boolean {
-  return /\.(?:tsx?|mjs)$/.test(path);
+  return /\.(?:tsx?|[cm]js)$/.test(path);
 }
 
 /** Parses a file. Calls `visit` for each node of its syntax tree, before the node's children. */
 export function readSource(file: string, visit?: (node: Node) => void): Source {
   const imports: Import[] = [];
+  const targetOf = (path: string) => posix.join(posix.dirname(file), path);
   const tree = parse(readFileSync(file, "utf8"), {
     sourceType: "module",
     sourceFilename: file,
@@ -38,16 +46,22 @@ export function readSource(file: string, visit?: (node: Node) => void): Source {
     visit?.(node);
     const specifier = specifierOf(node);
     if (!specifier?.value.startsWith(".")) return;
-    const target = posix.join(posix.dirname(file), specifier.value);
     const parts = node.type === "ImportDeclaration" ? node.specifiers : [];
     const names = parts.flatMap((part) => (part.type === "ImportSpecifier" ? nameOf(part.imported) : []));
-    imports.push({ line: lineOf(specifier), target, names });
+    imports.push({ line: lineOf(specifier), target: targetOf(specifier.value), names });
   });
+  for (const { value, loc } of tree.comments ?? []) {
+    const [, path] = /^\* @import .* from "(\..*)"/.exec(value) ?? [];
+    if (path !== undefined) imports.push({ line: loc?.start.line ?? 1, target: targetOf(path), names: [] });
+  }
   return { imports, exports: tree.program.body.flatMap(exportsOf) };
 }
 
-/** The module that a node names: in `import`, `export ... from`, or `import()` as a value or a type. */
+/** The module that a node names: in `import`, `export ... from`, `require()`, or `import()` as a value or a type. */
 export function specifierOf(node: Node): StringLiteral | null {
+  if (node.type === "CallExpression" && isIdentifier(node.callee, { name: "require" })) {
+    return node.arguments.find((each) => each.type === "StringLiteral") ?? null;
+  }
   const named = node.type === "TSImportType" ? node.argument : "source" in node ? node.source : null;
   return named?.type === "StringLiteral" ? named : null;
 }

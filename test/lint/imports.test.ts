@@ -81,6 +81,16 @@ test("the command fails with the line of each forbidden import, in any form", ()
   expect(status).toBe(1);
 });
 
+test("the rules also cover CommonJS, with the types that it imports in comments", () => {
+  const text = '/** @import { A } from "../../sim/a.ts" */\nrequire("../../sim/a.ts");\nrequire("./gone.cjs");';
+  const { stderr } = lint({ "device/program/any.cjs": text });
+  expect(stderr.match(/^.* imports \S+/gm)?.sort()).toEqual([
+    "device/program/any.cjs:1: imports sim/a.ts.",
+    "device/program/any.cjs:2: imports sim/a.ts.",
+    "device/program/any.cjs:3: imports device/program/gone.cjs.",
+  ]);
+});
+
 test("the command fails if a test imports a file or a name that does not exist", () => {
   const { status, stderr } = lint({
     "sim/a.ts": "export type A = 1; export const [b] = [1]; const hidden = 1; export { hidden as c };",

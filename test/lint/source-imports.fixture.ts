@@ -7,8 +7,8 @@ export const sourceImports = sourceFolders
   .flatMap((folder) =>
     readdirSync(folder, { recursive: true }).map((path) => `${folder}/${path}`.replaceAll("\\", "/")),
   )
-  .filter((file) => /(?<!\.(?:test|fixture|suite))\.(?:tsx?|mjs)$/.test(file))
+  .filter((file) => /(?<!\.(?:test|fixture|suite))\.(?:tsx?|[cm]js)$/.test(file))
   .flatMap((file) => {
-    const specifiers = readFileSync(file, "utf8").match(/(?<=(?:from |import[ (])")\.[^"]+/g) ?? [];
+    const specifiers = readFileSync(file, "utf8").match(/(?<=(?:from |import[ (]|require\()")\.[^"]+/g) ?? [];
     return specifiers.map((specifier) => ({ file, target: join(dirname(file), specifier) }));
   });
