@@ -78,9 +78,7 @@ export function createClientPool({ inFlightMax, firstRequest = 1, name, random, 
         const effects = member.drain();
         requests.push(...effects.requests);
         repeated.push(...effects.repeated);
-        for (const { handle, outcome } of effects.finished) {
-          finished.push({ handle: handle * sessions + position, outcome });
-        }
+        for (const call of effects.finished) finished.push({ ...call, handle: call.handle * sessions + position });
       }
       return { requests, repeated, finished };
     },

@@ -4,8 +4,8 @@ import { type Call, type CallOutcome, type Client, createClient } from "../../cl
 import type { Request } from "../../transport/protocol.ts";
 import type { GatewayHost } from "../gateway.ts";
 
-/** Receives the outcome of a call, within `deliver`. */
-export type CallDone = (outcome: CallOutcome, nowUs: number) => void;
+/** Receives the outcome of a call, within `deliver`. `isUnsent` is that of `FinishedCall`. */
+export type CallDone = (outcome: CallOutcome, nowUs: number, isUnsent: boolean) => void;
 
 /** The numbers of requests that each lane has for itself. */
 export const laneRequests = 1_099_511_627_776;
@@ -36,10 +36,10 @@ export class Calls {
       const { requests, finished } = this.client.drain();
       this.#requests.push(...requests);
       hasFinished = finished.length > 0;
-      for (const { handle, outcome } of finished) {
+      for (const { handle, outcome, isUnsent = false } of finished) {
         const done = this.#done.get(handle);
         this.#done.delete(handle);
-        done?.(outcome, nowUs);
+        done?.(outcome, nowUs, isUnsent);
       }
     }
   }

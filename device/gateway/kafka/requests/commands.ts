@@ -50,9 +50,9 @@ export function execute(context: Context, command: AdminCommand, done: (result: 
   const { host, calls, waits } = context;
   calls.submit(
     { kind: "command", machine: "topics", command },
-    (outcome, nowUs) => {
+    (outcome, nowUs, isUnsent) => {
       if (outcome.type !== "ok") {
-        const isRefused = outcome.type === "fail" && !outcome.error.startsWith("Never sent");
+        const isRefused = outcome.type === "fail" && !isUnsent;
         done({ error: isRefused ? errors.policyViolation : errors.requestTimedOut, message: outcome.error });
         return;
       }
