@@ -1,5 +1,6 @@
 /** Collects what `canGo` needs from a running cluster, and puts its answers into words. */
 
+import { noMachine } from "../../../device/error-marks.ts";
 import { groupBy } from "../../../device/lists.ts";
 import {
   type ClusterState,
@@ -25,7 +26,7 @@ export async function askMetadata(cluster: Queried): Promise<Metadata | string> 
   } catch (error) {
     if (!(error instanceof QueryFailure)) throw error;
     // The first releases have no event log.
-    if (error.message.includes(`no machine "${metadataQuestion.machine}"`)) return metadataFrom([]);
+    if (error.message.includes(noMachine(metadataQuestion.machine))) return metadataFrom([]);
     return `The leader does not report where the event log keeps its records: ${error.message}`;
   }
 }

@@ -1,5 +1,6 @@
 /** Calls to the machine `tree`, and their results. */
 
+import { needsPassword } from "../../error-marks.ts";
 import { type Json, type JsonObject, listOr, objectOr } from "../../json.ts";
 import type { ReadMode } from "../../transport/protocol.ts";
 import type { Call, CallOutcome } from "../client.ts";
@@ -27,7 +28,7 @@ export function errorOf({ error }: JsonObject = {}): number {
 
 /** Whether a query was refused because its node may be read only with a password. A repetition would not help. */
 export function isUnreadable(outcome: CallOutcome): boolean {
-  return outcome.type === "fail" && outcome.error.includes("may be read only with a password");
+  return outcome.type === "fail" && outcome.error.includes(needsPassword);
 }
 
 /** The errors that callers handle, with ZooKeeper's numbers. */

@@ -5,6 +5,7 @@
  * not part of the replicated state.
  */
 
+import { needsPassword } from "../../error-marks.ts";
 import { isObject, type Json } from "../../json.ts";
 import type { ApplyContext, Footprint, Machine, MachineResult, Upkeep } from "../machine.ts";
 import { isPermitted } from "./acl.ts";
@@ -364,7 +365,7 @@ const permanentNode: TreeNode = {
 const readOnlyAcl: Acl = [[permission.read, "world", "anyone"]];
 
 function unreadable(path: string): MachineResult {
-  return { ok: false, error: `${path} may be read only with a password, which this client has not given.` };
+  return { ok: false, error: `${path} ${needsPassword}, which this client has not given.` };
 }
 
 function failed({ zxid }: StepContext, session: number, error: TreeError): AppliedStep {
