@@ -33,8 +33,6 @@ export type Check = {
     readonly usual: Pick<Play, "ids" | "given"> & Partial<Pick<Play, "moves">>;
     /** How all runs of the check are shown, also those of its long cases. */
     readonly looks?: Looks;
-    /** Matches the problems that are a lack of progress. Its groups name the nodes that are stuck. */
-    readonly stall?: RegExp;
     rulesOf(learner: Learner, play: Play): Rules;
   };
 };
@@ -54,6 +52,7 @@ export type Outcome = {
 export type Failure = {
   /** What is wrong, in one sentence. */
   readonly problem: string;
+  readonly facts?: Facts | undefined;
   /** The learner's line at which a node stopped. */
   readonly place?: string | null;
   /** When the violation happened on the nodes' clocks, if the run went on after it. */
@@ -89,6 +88,23 @@ export type Failure = {
   readonly again: Json;
 };
 
+/** What the texts of a failure say, for the code that depends on it. `--json` leaves these out. */
+export type Facts = {
+  /** The nodes that make no progress, if that is the problem. A broken property of Raft has them in its recording. */
+  readonly stuck?: readonly string[] | undefined;
+  /** The property of Raft that is broken. */
+  readonly property?: string;
+  /** A node has stopped at a message for which it has no handler. */
+  readonly isMissingHandler?: boolean;
+  /** The error with which a node's process has ended. */
+  readonly thrown?: string | undefined;
+  /** `found` states how many surprises the run has. */
+  readonly countsSurprises?: boolean;
+};
+
+/** What a judge finds: a sentence, or one with the nodes that are stuck. */
+export type Problem = string | ({ readonly problem: string } & Pick<Facts, "stuck">);
+
 /** Something that happened, and the learner's line that did it, such as `tell.ts:12`. */
 export type Sentence = {
   readonly text: string;
@@ -98,6 +114,16 @@ export type Sentence = {
   /** The learner's function failed in this step, which is the last one. */
   readonly isStop?: boolean;
 };
+
+/** The fields of a failure with this problem. */
+export function stated(found: Problem): Pick<Failure, "problem" | "facts"> {
+  return typeof found === "string" ? { problem: found } : { problem: found.problem, facts: { stuck: found.stuck } };
+}
+
+/** A failure as `--json` prints it. */
+export function withoutFacts<Given extends Failure>({ facts: _facts, ...failure }: Given): Omit<Given, "facts"> {
+  return failure;
+}
 
 /** The lists that are shown below a failure's story. */
 export function cluesOf({ causes, absentFields: steps }: Failure): readonly NonNullable<Failure["causes"]>[] {

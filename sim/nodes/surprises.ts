@@ -108,17 +108,22 @@ export type Moment = { readonly atUs: number } & (
   | { readonly kind: "view"; readonly node: string; readonly before: Body; readonly now: Body }
 );
 
-/** Returns what is wrong with a run, in one sentence, or `null`. */
-export type Judge = (run: SmallRun) => string | null;
+/** Returns what is wrong with a run, by default as one sentence, or `null`. */
+export type Judge<Problem = string> = (run: SmallRun) => Problem | null;
 
 /** The result of a search. */
-export type Search = {
+export type Search<Problem = string> = {
   readonly runs: number;
-  readonly failure: { readonly run: SmallRun; readonly problem: string } | null;
+  readonly failure: { readonly run: SmallRun; readonly problem: Problem | string } | null;
 };
 
 /** Runs `program` with up to `surprisesMax` surprises, up to the first failure. */
-export function findSmallestFailure(program: Program, small: SmallCase, judge: Judge, surprisesMax = 3): Search {
+export function findSmallestFailure<Problem>(
+  program: Program,
+  small: SmallCase,
+  judge: Judge<Problem>,
+  surprisesMax = 3,
+): Search<Problem> {
   let runs = 0;
   let lists: (readonly number[])[] = [[]];
   for (let count = 0; count <= surprisesMax; count += 1) {
@@ -169,7 +174,7 @@ export function momentsOf(
 }
 
 /** What is wrong with a run: a node that stopped with an error, messages without end, or what `judge` finds. */
-export function problemOf(run: SmallRun, judge: Judge): string | null {
+export function problemOf<Problem>(run: SmallRun, judge: Judge<Problem>): Problem | string | null {
   const end = run.log.find((event) => event.kind === "fails");
   if (end !== undefined) return `${end.node} stopped with an error: ${end.error}`;
   if (run.isEndless) return "The nodes never stop sending messages. Does one forward a message that it already had?";

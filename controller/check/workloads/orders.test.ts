@@ -31,12 +31,18 @@ describe("a promise", () => {
     ["total", [row("n1", 1, 2), row("n2", 2, 1)], "n1 delivered 1 before 2, and n2 the other way round."],
     ["total", [row("n1", 1, 2), row("n2", 2)], null],
   ])("%s, given %j: %j", (promise, nodes, problem) => {
-    expect(checkDeliveries(promise, { sent: sentByOne, nodes })).toBe(problem);
+    expect(checkDeliveries(promise, { sent: sentByOne, nodes })?.problem ?? null).toBe(problem);
+  });
+
+  test("has a stuck node only if that node lacks a message", () => {
+    const deliveries = { sent: sentByOne, nodes: [row("n1", 1, 2), row("n2", 2)] };
+    expect(checkDeliveries("reliable", deliveries)?.stuck).toEqual(["n2"]);
+    expect(checkDeliveries("fifo", deliveries)).not.toHaveProperty("stuck");
   });
 
   test("includes that no message is invented or delivered twice", () => {
     const check = (...messages: Json[]) =>
-      checkDeliveries("total", { sent: sentByOne, nodes: [row("n2", ...messages)] });
+      checkDeliveries("total", { sent: sentByOne, nodes: [row("n2", ...messages)] })?.problem;
     expect(check(1, 3)).toBe("n2 delivered 3, which no client sent.");
     expect(check(1, 2, 1)).toBe("n2 delivered 1 twice.");
   });

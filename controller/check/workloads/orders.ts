@@ -37,11 +37,19 @@ export type SentMessage = {
 /** The messages that a node delivered, in order. */
 export type NodeDeliveries = { readonly node: string; readonly survives: boolean; readonly messages: readonly Json[] };
 
+/** What contradicts a promise. */
+export type Contradiction = {
+  /** In one sentence. */
+  readonly problem: string;
+  /** Present if the problem is that these nodes never deliver a message. */
+  readonly stuck?: readonly string[];
+};
+
 /**
- * Returns the first contradiction to a promise in one sentence, or `null`. Every promise includes that messages are not
- * invented and not delivered twice. The last three say something about order only.
+ * Returns the first contradiction to a promise, or `null`. Every promise includes that messages are not invented and not
+ * delivered twice. The last three say something about order only.
  */
-export function checkDeliveries(promise: BroadcastPromise, { sent, nodes }: Deliveries): string | null {
+export function checkDeliveries(promise: BroadcastPromise, { sent, nodes }: Deliveries): Contradiction | null {
   const rows = nodes.map((node) => new Row(node));
   const messages = sent.map(({ message, node, after }) => ({ message: text(message), node, after: after.map(text) }));
   const known = new Set(messages.map(({ message }) => message));
@@ -98,40 +106,46 @@ class Row {
   }
 
   /** A message that no client sent, or that was delivered twice. */
-  defect(known: ReadonlySet<string>): string | null {
+  defect(known: ReadonlySet<string>): Contradiction | null {
     return first(this.messages, (message, place) => {
-      if (!known.has(message)) return `${this.node} delivered ${message}, which no client sent.`;
-      return this.placeOf(message) === place ? null : `${this.node} delivered ${message} twice.`;
+      if (!known.has(message)) return { problem: `${this.node} delivered ${message}, which no client sent.` };
+      return this.placeOf(message) === place ? null : { problem: `${this.node} delivered ${message} twice.` };
     });
   }
 }
 
-function missing(message: string, rows: readonly Row[], reason: string): string | null {
+function missing(message: string, rows: readonly Row[], reason: string): Contradiction | null {
   const row = rows.find((each) => each.survives && each.placeOf(message) === Number.POSITIVE_INFINITY);
-  return row === undefined ? null : `${reason}, but ${row.node} never delivered it.`;
+  return row === undefined ? null : { problem: `${reason}, but ${row.node} never delivered it.`, stuck: [row.node] };
 }
 
 /** Looks for a node that delivered `message` without one of the earlier messages, or before it. */
-function disorder(earlier: readonly string[], message: string, rows: readonly Row[], who: string): string | null {
+function disorder(
+  earlier: readonly string[],
+  message: string,
+  rows: readonly Row[],
+  who: string,
+): Contradiction | null {
   return first(rows, (row) => {
     const place = row.placeOf(message);
     if (place === Number.POSITIVE_INFINITY) return null;
     const late = earlier.find((each) => row.placeOf(each) > place);
-    return late === undefined ? null : `${who} ${late} before ${message}, but ${row.node} delivered ${message} first.`;
+    if (late === undefined) return null;
+    return { problem: `${who} ${late} before ${message}, but ${row.node} delivered ${message} first.` };
   });
 }
 
-function disagreement(one: Row, other: Row): string | null {
+function disagreement(one: Row, other: Row): Contradiction | null {
   const common = one.messages.filter((message) => other.placeOf(message) !== Number.POSITIVE_INFINITY);
   return first(common, (message, place) => {
     const next = common[place + 1];
     if (next === undefined || other.placeOf(message) < other.placeOf(next)) return null;
-    return `${one.node} delivered ${message} before ${next}, and ${other.node} the other way round.`;
+    return { problem: `${one.node} delivered ${message} before ${next}, and ${other.node} the other way round.` };
   });
 }
 
 /** The first result that is not `null`. */
-function first<Item>(items: readonly Item[], look: (item: Item, place: number) => string | null): string | null {
+function first<Item, Found>(items: readonly Item[], look: (item: Item, place: number) => Found | null): Found | null {
   for (const [place, item] of items.entries()) {
     const found = look(item, place);
     if (found !== null) return found;

@@ -14,6 +14,12 @@ test.each([
   });
 });
 
+test("given a node that is stuck, then --json has the problem, and none of the facts for the page", async () => {
+  const { failure } = JSON.parse((await adrift(["lab", "14", "--json"])).out);
+  expect(failure).toHaveProperty("problem");
+  expect(failure).not.toHaveProperty("facts");
+});
+
 test("given a command that is not installed, then lab 19 says so, and remembers the command", async () => {
   for (const command of [["--", "no-such-python", "raft.py"], []]) {
     const { status, out } = await adrift(["lab", "19", "--json", ...command]);

@@ -6,6 +6,7 @@ import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { CommandSession, silentFollower } from "../../course/any-language/command-session.ts";
+import { withoutFacts } from "../../course/check.ts";
 import { Judge } from "../../course/judge/judge.ts";
 import type { Lab } from "../../course/lab.ts";
 import { findLab, readLabs } from "../../course/lab-folders.ts";
@@ -155,7 +156,7 @@ function documentOf({ number, title }: Lab, result: Result, isCommand: boolean) 
   const { results, failure } = "problem" in result ? { results: [], failure: null } : result;
   const mistake = "problem" in result ? result : null;
   const prints = failure?.prints.map(({ node, text }) => (isCommand ? `${node} | ${text}` : text));
-  const shown = failure && { ...failure, prints, printedLines: failure.prints };
+  const shown = failure && { ...withoutFacts(failure), prints, printedLines: failure.prints };
   return { lab: number, title, isPassed: isPassed(result), checks: results, failure: shown, mistake };
 }
 

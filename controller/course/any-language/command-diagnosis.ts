@@ -20,7 +20,7 @@ import { readTraceback } from "./traceback.ts";
 export type LabPaths = { readonly path: string; readonly folder: string };
 
 /** Why a node has stopped. `printed` has the lines of its last step, without a traceback. */
-type Stop = { readonly problem: string; readonly place: string | null; readonly printed: readonly string[] };
+type Stop = Pick<Failure, "problem" | "facts"> & { readonly place: string | null; readonly printed: readonly string[] };
 
 const callersMax = 2;
 const lineLengthMax = 1_000;
@@ -33,11 +33,11 @@ export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: T
     const advised = result.hasThreads === true ? withReportNote(explained) : explained;
     return { ...advised, ...printsOf(steps, transcript.droppedPrints) };
   }
-  const { problem, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
+  const { problem, facts, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
   const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
   return {
     ...withCauses(
-      { ...withoutAdvice(failure), problem, place, story },
+      { ...withoutAdvice(failure), problem, facts, place, story },
       "What led to the last step",
       chainTo(steps, stop, causesMax),
     ),
@@ -52,13 +52,14 @@ export function diagnoseStart(
   paths: LabPaths,
 ): Diagnosis | Mistake {
   const node = "n0";
-  const { problem, place, printed } = readStop(node, message, lastErrors, paths);
+  const { problem, facts, place, printed } = readStop(node, message, lastErrors, paths);
   const hasRun =
     place === null ? message.includes("does not finish") : !/(?:Syntax|Indentation|Tab)Error/.test(problem);
   if (!hasRun)
     return { problem: message, place, ...(lastErrors.length > 0 && { output: withRelativePaths(lastErrors, paths) }) };
   return {
     problem,
+    facts,
     place,
     found: "at the start of the first node",
     picture: [],
@@ -75,8 +76,9 @@ function readStop(node: string, message: string, errorLines: readonly string[], 
   if (traceback === null) return { problem: message.replace(/ Its last output.*/, ""), place: null, printed: lines };
   const [place = null, ...callers] = new Set(traceback.places);
   const calls = callers.length === 0 ? "" : ` (called from ${callers.slice(0, callersMax).join(", from ")})`;
-  const problem = `${node} stopped with an error: ${shortened(traceback.error, lineLengthMax)}${calls}`;
-  return { problem: withNullCommandHint(problem, lines.join("\n")), place, printed: lines.slice(0, -traceback.length) };
+  const thrown = withNullCommandHint(`${shortened(traceback.error, lineLengthMax)}${calls}`, lines.join("\n"));
+  const problem = `${node} stopped with an error: ${thrown}`;
+  return { problem, facts: { thrown }, place, printed: lines.slice(0, -traceback.length) };
 }
 
 function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {

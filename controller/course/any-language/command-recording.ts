@@ -117,6 +117,6 @@ function withOpenedCall(body: Body): Body {
   return { ...content, type };
 }
 
-function errorOf({ problem, place = null }: LabFailure): NonNullable<TracedTurn["error"]> {
-  return { text: problem.replace(/^\S+ stopped with an error: /, ""), place };
+function errorOf({ problem, facts, place = null }: LabFailure): NonNullable<TracedTurn["error"]> {
+  return { text: facts?.thrown ?? problem, place };
 }

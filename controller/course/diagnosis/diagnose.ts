@@ -3,7 +3,7 @@
 import { errorCodes } from "../../../device/node/index.ts";
 import { MissingHandler, TooManyTimers } from "../../../device/node/turns.ts";
 import { createRandom } from "../../../device/random.ts";
-import { type Check, type Failure, plainStory } from "../check.ts";
+import { type Check, type Facts, type Failure, plainStory } from "../check.ts";
 import { type Learner, stopOf } from "../script/learner.ts";
 import { chainTo, endsInHaste, roundOf, sentenceOf, stepsIntoStorm } from "./causes.ts";
 import type { Focus, Journal, NodeHistory, NodeStep, Origin, Sending } from "./journal.ts";
@@ -55,7 +55,8 @@ function explainStorm(failure: Failure, { steps, stop }: NodeHistory, rerun: Rer
   const kind = round.every((origin) => "message" in origin) ? "messages" : "timers";
   const name = round.length > 0 && endsInHaste(steps) ? `This is a storm of ${kind}. ` : "";
   const problem = name + (limit?.message ?? failure.problem);
-  return { ...withoutAdvice(failure), problem, shownSteps, ...causesOf("One round of what repeats", round) };
+  const facts = limit === null ? failure.facts : factsOfSearch(failure);
+  return { ...withoutAdvice(failure), problem, facts, shownSteps, ...causesOf("One round of what repeats", round) };
 }
 
 function explainStop(failure: Failure, history: NodeHistory, rerun: Rerun, learner: Learner): Failure | null {
@@ -67,10 +68,12 @@ function explainStop(failure: Failure, history: NodeHistory, rerun: Rerun, learn
   const pick = ({ steps, stop }: NodeHistory) =>
     stop === null ? [] : chainTo(steps, stop.step, causesMax).map(({ origin }) => origin);
   const chain = pick(rerun({ lined: numbersOf(pick(history)) }));
+  const isMissingHandler = error instanceof MissingHandler;
   // A missing handler has no line, but its message has one.
-  const place = error instanceof MissingHandler ? (chain.at(-1)?.place ?? null) : (sentence.place ?? lastCall);
+  const place = isMissingHandler ? (chain.at(-1)?.place ?? null) : (sentence.place ?? lastCall);
   const story = [...failure.story, sentence];
-  return { ...withoutAdvice(failure), problem, place, story, ...causesOf("What led to the last step", chain) };
+  const facts = { ...factsOfSearch(failure), isMissingHandler };
+  return { ...withoutAdvice(failure), problem, facts, place, story, ...causesOf("What led to the last step", chain) };
 }
 
 /** Names the first message that no handler got, although no node stopped for that. */
@@ -89,6 +92,11 @@ function explainStray(failure: Failure, history: NodeHistory, rerun: Rerun): Fai
   }
   const lined = pick(rerun({ lined: numbersOf([stray]) })) ?? stray;
   return { ...failure, ...causesOf("This message has no receiver", [lined]) };
+}
+
+/** The facts that remain true if the problem is replaced. */
+function factsOfSearch({ facts }: Failure): Facts {
+  return { countsSurprises: facts?.countsSurprises === true };
 }
 
 function numbersOf(origins: readonly Origin[]): ReadonlySet<number> {

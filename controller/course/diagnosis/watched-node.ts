@@ -8,10 +8,12 @@ import {
   startProgram,
   type Turns,
 } from "../../../device/node/index.ts";
+import { MissingHandler } from "../../../device/node/turns.ts";
 import { observer } from "../../../sim/nodes/node-host.ts";
 import { errorText, type Learner } from "../script/learner.ts";
 import { blameCallerOf } from "../script/places.ts";
 import { excerptOf } from "../trace/recording.ts";
+import type { TracedTurn } from "../trace/trace.ts";
 import { timerText } from "../variables/value.ts";
 import type { NodeStep, Origin } from "./journal.ts";
 import { receivingText } from "./message-text.ts";
@@ -99,12 +101,16 @@ export function startWatched(learner: Learner, program: Program, start: NodeStar
         return turn;
       } catch (error) {
         if (!isOver) history.stop = { step, error, lastCall: learner.lineOfLastCall() };
-        if (!journal.isMuted)
-          journal.recording?.noteCode({ error: { text: errorText(error), place: learner.lineOf(error ?? null) } });
+        if (!journal.isMuted) journal.recording?.noteCode({ error: tracedError(learner, error) });
         throw error;
       }
     },
   };
+}
+
+function tracedError(learner: Learner, error: unknown): NonNullable<TracedTurn["error"]> {
+  const place = learner.lineOf(error ?? null);
+  return { text: errorText(error), place, ...(error instanceof MissingHandler && { isMissingHandler: true }) };
 }
 
 /** In the starting file of Raft, all reports go through one function. Its caller has changed the state. */

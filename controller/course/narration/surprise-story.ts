@@ -53,7 +53,7 @@ export function surpriseStory(run: SmallRun, moments: readonly Moment[], narrato
 }
 
 /** The result of a search in a few words. */
-export function searchText({ runs, failure }: Search, surprisesMax: number): string {
+export function searchText({ runs, failure }: Search<unknown>, surprisesMax: number): string {
   if (failure === null) return `holds in all ${count(runs, "run")} with up to ${count(surprisesMax, "surprise")}`;
   return `${count(failure.run.surprises.length, "surprise")}, found in the ${ordinal(runs)} run`;
 }

@@ -4,12 +4,13 @@ import type { Body, Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
+import { type Problem, stated } from "../check.ts";
 import type { Offer, PlayedRun, Rules } from "./rules.ts";
 
 /** What such a lab adds for playing by hand. */
 export type ByHand = Pick<Rules, "requestsAt" | "isTooEarly"> & {
   /** Judges a run that may go on. `isOver`: it cannot, and had only faults that the lab allows. */
-  readonly judge: (run: SmallRun, isOver: boolean) => string | null;
+  readonly judge: (run: SmallRun, isOver: boolean) => Problem | null;
 };
 
 /** Allows the crashes and restarts that the case has as surprises. */
@@ -32,7 +33,8 @@ export function smallRules(program: Program, small: SmallCase, { judge, ...reque
       const isLoss = (event: NodeEvent) =>
         event.kind === "message" && event.lost && isUp(event.by) && isUp(event.message.dest);
       const isOver = isSettled && dead.size <= deadMax && (surprises.includes("cut") || !log.some(isLoss));
-      return judge({ surprises: [], places: [], calls, views, dead, log, isEndless: false }, isOver);
+      const found = judge({ surprises: [], places: [], calls, views, dead, log, isEndless: false }, isOver);
+      return found === null ? null : stated(found).problem;
     },
   };
 }

@@ -6,7 +6,7 @@
 import type { Json } from "../../../device/json.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { count } from "../../base/words.ts";
-import { type Check, type Failure, plainStory } from "../check.ts";
+import { type Check, type Failure, type Problem, plainStory, stated } from "../check.ts";
 import type { Learner } from "../script/learner.ts";
 import { orStop, Stop } from "./caller.ts";
 import { findingOfStop, withReplay } from "./last-calls.ts";
@@ -23,7 +23,7 @@ export type LongCase = {
 
 /** What went wrong in a long case. */
 export type Finding = Pick<Failure, "problem" | "story"> &
-  Partial<Pick<Failure, "picture" | "figures" | "recording" | "play" | "isStorm" | "place">>;
+  Partial<Pick<Failure, "facts" | "picture" | "figures" | "recording" | "play" | "isStorm" | "place">>;
 
 /** The data needed to repeat a long case: its index and its size. */
 type Again = { readonly long: number; readonly size: number };
@@ -155,8 +155,8 @@ export function withRandomSteps<Step>(
 }
 
 /** A problem with a story that names none of the learner's lines. `null` if there is no problem. */
-export function findingOf(problem: string | null, sentences: readonly string[]): Finding | null {
-  return problem === null ? null : { problem, story: plainStory(sentences) };
+export function findingOf(problem: Problem | null, sentences: readonly string[]): Finding | null {
+  return problem === null ? null : { ...stated(problem), story: plainStory(sentences) };
 }
 
 function isLong(again: Json): again is Again {

@@ -4,6 +4,7 @@ import type { Body, Message, Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, type Judge, problemOf } from "../../../sim/nodes/surprises.ts";
+import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../script/learner.ts";
 import type { WorldRecording } from "../trace/world-recording.ts";
@@ -150,7 +151,7 @@ export class ScriptedRun {
   }
 
   /** What is wrong with the run so far, or `null`. `sentences` summarise the script. */
-  finding(judge: Judge, sentences: readonly string[]): Finding | null {
+  finding(judge: Judge<Problem>, sentences: readonly string[]): Finding | null {
     const { world } = this;
     const run = {
       surprises: [],

@@ -3,6 +3,7 @@
 import type { Program } from "../../../device/node/index.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Judge } from "../../../sim/nodes/surprises.ts";
+import type { Problem } from "../check.ts";
 import type { Learner } from "../script/learner.ts";
 import { type LongCase, withRandomSteps } from "./long-case.ts";
 import { boardsOf } from "./scene.ts";
@@ -17,7 +18,7 @@ type Step = { readonly nodeCount: number; readonly node: string } & (
 const sizes = { runs: 200, arrivalsPerNode: 3 };
 
 /** No node dies in these runs, so each must deliver every message in the end. */
-export function shuffledTalks(programOf: (learner: Learner) => Program, judge: Judge): LongCase {
+export function shuffledTalks(programOf: (learner: Learner) => Program, judge: Judge<Problem>): LongCase {
   return withRandomSteps(sizes.runs, drawSteps, (learner, steps) => {
     const ids = boardsOf(steps[0]?.nodeCount ?? 3);
     const run = new ScriptedRun(learner, programOf(learner), ids, { type: "read" });

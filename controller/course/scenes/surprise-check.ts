@@ -14,7 +14,7 @@ import {
   type SmallRun,
 } from "../../../sim/nodes/surprises.ts";
 import { listed, ordinal } from "../../base/words.ts";
-import { type Check, type Failure, plainStory, type Sentence } from "../check.ts";
+import { type Check, type Failure, type Problem, plainStory, type Sentence, stated } from "../check.ts";
 import { surpriseDrawing } from "../narration/surprise-drawing.ts";
 import { type Narrator, searchText, surpriseStory } from "../narration/surprise-story.ts";
 import { type ByHand, smallRules } from "../play/small-rules.ts";
@@ -31,7 +31,7 @@ export type SurpriseSetting = {
   readonly cases: readonly [SearchedCase, ...SearchedCase[]];
   /** Generates a larger random case. Default: none. */
   readonly draw?: (random: Random) => SmallCase;
-  readonly judge: Judge;
+  readonly judge: Judge<Problem>;
   readonly byHand: ByHand;
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
   readonly patienceMs?: number;
@@ -42,8 +42,6 @@ export type SurpriseSetting = {
   readonly hidesAnswers?: boolean;
   /** Further ways in which the lab shows its runs. */
   readonly looks?: Looks;
-  /** See `Check.playing`. */
-  readonly stall?: RegExp;
   /** The learner's line that caused a change in what clients see. Default: unknown. */
   readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
 };
@@ -78,7 +76,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   const patient = (small: SmallCase) => (patienceMs === undefined ? small : { ...small, settleMs: patienceMs });
 
   /** Call this before the runs that it judges: their retries and stories must get the same values from `crypto`. */
-  function judgeOf(learner: Learner, small: SmallCase): Judge {
+  function judgeOf(learner: Learner, small: SmallCase): Judge<Problem> {
     const { judge } = setting;
     if (patienceMs === undefined) return judge;
     let seed = learner.entropy.between(0, 2 ** 30);
@@ -92,7 +90,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     };
   }
 
-  function failureOf(learner: Learner, run: SmallRun, problem: string, found: string, again: Again): Failure {
+  function failureOf(learner: Learner, run: SmallRun, problem: Problem, found: string, again: Again): Failure {
     const isLong = run.isEndless || run.places.length > placesMax;
     const small = isLong ? caseOf(again) : patient(caseOf(again));
     const endUs = run.log.find((event) => event.kind === "fails")?.atUs ?? Number.POSITIVE_INFINITY;
@@ -101,7 +99,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     const isDrawn = !isLong && moments.length > 0 && moments.length <= momentsMax.drawn;
     const story = (run.isEndless ? upToLastSurprise(moments) : moments).flatMap((moment) => sentencesOf(run, moment));
     return {
-      problem,
+      ...stated(problem),
       found,
       isStorm: run.isEndless,
       ...(isDrawn && { drawing: surpriseDrawing(run, moments, narrator) }),
@@ -159,15 +157,16 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
         const search = findSmallestFailure(programOf(learner, false), each, judgeOf(learner, each), each.surprisesMax);
         runs += search.runs;
         if (search.failure === null) continue;
-        const summary =
-          each.isAlwaysLate === undefined
-            ? searchText({ ...search, runs }, each.surprisesMax)
-            : `found in the ${ordinal(runs)} run`;
+        const countsSurprises = each.isAlwaysLate === undefined;
+        const summary = countsSurprises
+          ? searchText({ ...search, runs }, each.surprisesMax)
+          : `found in the ${ordinal(runs)} run`;
         const { run, problem } = search.failure;
         const { surprises } = run;
-        const isUsual = surprises.length === 0 && each.isAlwaysLate === undefined;
+        const isUsual = surprises.length === 0 && countsSurprises;
         const found = isUsual ? "in the usual order, without a surprise" : summary;
-        return { summary, failure: failureOf(learner, run, problem, found, { seed: null, small, surprises }) };
+        const failure = failureOf(learner, run, problem, found, { seed: null, small, surprises });
+        return { summary, failure: { ...failure, facts: { ...failure.facts, countsSurprises } } };
       }
       const surprisesMax = Math.max(...cases.map((each) => each.surprisesMax));
       return { summary: searchText({ runs, failure: null }, surprisesMax), failure: null };
@@ -177,7 +176,6 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     playing: {
       usual: { ids: first.ids },
       looks,
-      ...(setting.stall && { stall: setting.stall }),
       rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
     },
     ...(draw !== undefined && { trySeed }),

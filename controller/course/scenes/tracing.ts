@@ -24,7 +24,7 @@ const searchedMovesMax = 300;
 export function traceOf(
   check: Check,
   bundle: Bundle,
-  failure: Pick<Failure, "problem" | "again" | "place" | "shownSteps"> | null,
+  failure: Pick<Failure, "problem" | "facts" | "again" | "place" | "shownSteps"> | null,
   hasProbes = true,
 ): Trace | null {
   if (failure === null && check.playing !== undefined) return traceOfPlay(check, bundle, null);
@@ -45,14 +45,13 @@ export function traceOf(
   const { recording } = repeated;
   // A run in which the code has thrown ends there already.
   if (recording instanceof WorldRecording && recording.failure === null) {
-    const named = check.playing?.stall?.exec(problem)?.slice(1).join() ?? "";
-    recording.stuck = named.match(/\w+/g) ?? [];
-    if (named === "" && !recording.isLong)
+    recording.stuck = failure.facts?.stuck ?? [];
+    if (recording.stuck.length === 0 && !recording.isLong)
       recording.violation ??= firstViolation(check, bundle, recording.play, problem);
   }
   const trace = { ...recording.end(problem, failure.place), problem };
   const boards = recording.panels.filter(({ kind }) => kind === "board");
-  return recording instanceof WorldRecording && boards.length > nodesMax ? focused(trace) : trace;
+  return recording instanceof WorldRecording && boards.length > nodesMax ? focused(trace, recording.stuck) : trace;
 }
 
 /** A long case compares only at its end, so its moves may show an earlier sign of the problem. */

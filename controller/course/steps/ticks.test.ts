@@ -19,13 +19,29 @@ test("given a check that passes, then its steps hold whatever their own checks f
 });
 
 test("given the model's harmless failure before a step, then only that step is unwritten", () => {
-  const ticks = ticksOf(raft, failureAt(raft, "raft-replicate", "raft-store-entries", noAnswer));
+  const failure = failureAt(raft, "raft-replicate", "raft-store-entries", noAnswer);
+  const ticks = ticksOf(raft, { ...failure, facts: { property: "clients are answered" } });
   expect(ticks).toMatchObject({ current: 7, isRunDescribed: true, isOnlyUnwritten: true });
+});
+
+test.each([
+  [{ property: "a leader stays" }, true],
+  [{ isMissingHandler: true }, true],
+  [{ stuck: ["n1"] }, true],
+  [{ property: "log matching" }, false],
+  [{}, false],
+])("given the facts %j, then the failure is harmless: %s", (facts, isHarmless) => {
+  const failure = { ...failureAt(raft, "raft-replicate", "raft-store-entries", noAnswer), facts };
+  expect(ticksOf(raft, failure).isOnlyUnwritten).toBe(isHarmless);
 });
 
 test("given the same failure although a later step holds, then it is a bug", () => {
   const failure = failureAt(raft, "raft-replicate", "raft-store-entries", noAnswer, { "raft-compare-logs": null });
-  expect(ticksOf(raft, failure)).toMatchObject({ current: 7, isRunDescribed: false, isOnlyUnwritten: false });
+  expect(ticksOf(raft, { ...failure, facts: { property: "clients are answered" } })).toMatchObject({
+    current: 7,
+    isRunDescribed: false,
+    isOnlyUnwritten: false,
+  });
 });
 
 test.each([

@@ -6,6 +6,7 @@
  */
 
 import type { RaftProperty } from "../../check/raft/violation.ts";
+import type { Facts } from "../check.ts";
 import type { LabFailure } from "../grade.ts";
 import type { Finding } from "./finding.ts";
 import type { Instruction } from "./instruction.ts";
@@ -71,7 +72,7 @@ export function ticksOf(instructions: readonly Instruction[], failure: LabFailur
   const current = instructions.indexOf(step);
   const finding = findingOf(step) ?? null;
   const isRunDescribed = finding?.kind === "missing" && !isBeyond(step) && describesRun(step);
-  const isOnlyUnwritten = isRunDescribed && needsCode(step) && isHarmless(problem);
+  const isOnlyUnwritten = isRunDescribed && needsCode(step) && isHarmless(failure?.facts ?? {});
   return { failure, holding: instructions.map(holds), current, finding, isRunDescribed, isOnlyUnwritten };
 }
 
@@ -80,7 +81,6 @@ function needsCode({ code }: Instruction): boolean {
 }
 
 /** Whether a problem is a missing handler or a lack of progress. An unknown one is not. */
-function isHarmless(problem: string): boolean {
-  const isLack = harmlessLacks.some((property) => problem.startsWith(`Broken: "${property}".`));
-  return isLack || /has no handler for "|^The network is calm, but there is no decision/.test(problem);
+function isHarmless({ isMissingHandler, stuck, property }: Facts): boolean {
+  return isMissingHandler === true || stuck !== undefined || harmlessLacks.some((lack) => lack === property);
 }

@@ -77,7 +77,7 @@ export type TracedTurn = {
   /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */
   readonly timerMs?: number | null;
   /** What it threw. Nothing of such a turn is sent or saved. */
-  readonly error?: { readonly text: string; readonly place: string | null };
+  readonly error?: { readonly text: string; readonly place: string | null; readonly isMissingHandler?: true };
 };
 
 /** A part of a message or a saved state, such as `term` or `log[2]`. */

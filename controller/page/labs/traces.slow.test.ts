@@ -17,7 +17,7 @@ function traced(source: string, check: CheckName) {
   if ("problem" in result) throw new Error(result.problem);
   expect(result.failure?.recording).toBeUndefined();
   const { steps = [], frames = [], problem: shown } = traceOf(allChecks[check], bundle, result.failure) ?? {};
-  return { steps, frames, shown, problem: result.failure?.problem };
+  return { steps, frames, shown, problem: result.failure?.problem, failure: result.failure };
 }
 
 test.each(labs)("lab $number has a trace for its starting file and for its question", (lab) => {
@@ -43,7 +43,7 @@ function tracedMistake(number, name, check) {
   const bundle = bundleOf(readProgram(findLab(`${number}`), `wrong/${name}`));
   const { failure } = grade(allChecks, bundle, [check], null);
   const trace = traceOf(allChecks[check], bundle, failure);
-  return { ...trace, failure, opening: trace.steps.at(trace.opensAt ?? -1) };
+  return { ...trace, failure, bundle, opening: trace.steps.at(trace.opensAt ?? -1) };
 }
 
 test.each([
@@ -59,6 +59,32 @@ test.each([
   expect(failure.problem).toContain(stuck);
   expect(opening).toMatchObject({ isCause: true, turn: { node: stuck } });
   expect(opening.panels.filter(({ role }) => role?.look === "wrong").map((panel) => panel.name)).toEqual([stuck]);
+});
+
+test.each([
+  [10, "never-watches.ts", "one-leader"],
+  [14, "forwards-ten-times.patch", "best-effort"],
+  [16, "never-answers.patch", "majority"],
+  [21, "never-retries.patch", "paxos-progress"],
+  [22, "sends-the-decision-once.patch", "transfer-network"],
+])("in lab %i, the run of %s opens at a stuck node whatever its problem says", (number, name, check) => {
+  const { failure, bundle } = tracedMistake(number, name, check);
+  const problem = "Something is wrong.";
+  const repeat = (learner, again) => ({ ...allChecks[check].repeat(learner, again), problem });
+  const { steps, opensAt } = traceOf({ ...allChecks[check], repeat }, bundle, { ...failure, problem });
+  const marked = steps[opensAt].panels.filter(({ role }) => role?.look === "wrong");
+  expect(marked).toHaveLength(1);
+  expect(failure.facts.stuck).toContain(marked[0].name);
+});
+
+test("a message without a handler is told apart from an error that the code throws", () => {
+  const source = 'export default (node) => ({ broadcast: () => node.send("n2", { type: "copy" }) });';
+  const { steps, failure } = traced(source, "best-effort");
+  const step = steps.findLast(({ turn }) => turn?.error !== undefined);
+  expect(step.turn.error.isMissingHandler).toBe(true);
+  expect(failure.facts).toEqual({ isMissingHandler: true, countsSurprises: true });
+  const thrown = traced(`export default () => { throw new Error('n1 has no handler for "copy".'); };`, "best-effort");
+  expect(thrown.failure.facts.isMissingHandler).toBe(false);
 });
 
 test("a long case has its own steps, also with too many nodes to draw", () => {

@@ -4,7 +4,7 @@ import type { Body, Handlers, Message, Node, Program } from "../../../../device/
 import type { Random } from "../../../../device/random.ts";
 import type { Judge, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
-import type { Check } from "../../check.ts";
+import type { Check, Problem } from "../../check.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases } from "../../scenes/long-case.ts";
@@ -25,7 +25,7 @@ const pauseMs = 10_000;
 const eventsMax = 2_000;
 
 /** Creates a check with five candidates, some of which die one after the other. */
-export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string | null): Check {
+export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Problem | null): Check {
   const small = surpriseCheck({
     program: programOf,
     cases: [
@@ -46,7 +46,6 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string
       return label === "leads" ? { look: "strong", ...lined("leads") } : lined("waits");
     },
     looks: { inOwnWords },
-    stall: /none of the surviving candidates leads: (.+)\.$/,
     placeOfView: ({ now }) => now["place"] ?? null,
   });
   return withLongCases(withFirstSeeds(small, 30), [
@@ -56,7 +55,7 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => string
 }
 
 /** All candidates but the last one die. Depending on how it waits, one of the two orders wakes it up at each death. */
-function lastSurvivor(judge: Judge, order: "from the back" | "from the front"): LongCase {
+function lastSurvivor(judge: Judge<Problem>, order: "from the back" | "from the front"): LongCase {
   return {
     sizes: sizesUpTo(120),
     run(learner, candidates) {
@@ -105,7 +104,7 @@ function drawCase(random: Random): SmallCase {
 }
 
 /** Two candidates never lead at the same time, and one of the survivors leads in the end. */
-export const judgeLeaders = ({ log, views }: SmallRun, isOver = true): string | null => {
+export const judgeLeaders = ({ log, views }: SmallRun, isOver = true): Problem | null => {
   const alive = new Set([...views.keys()].filter((node) => node !== serviceName));
   let leader: string | null = null;
   for (const event of log) {
@@ -119,7 +118,9 @@ export const judgeLeaders = ({ log, views }: SmallRun, isOver = true): string | 
       if (leader === by) leader = null;
     }
   }
-  return isOver && leader === null ? `In the end none of the surviving candidates leads: ${listed([...alive])}.` : null;
+  if (!isOver || leader !== null) return null;
+  const stuck = [...alive];
+  return { problem: `In the end none of the surviving candidates leads: ${listed(stuck)}.`, stuck };
 };
 
 /** The death of a candidate wakes up at most one other. */

@@ -66,7 +66,7 @@ test("a link that does not recognize repeated messages delivers them twice", () 
     };
     return { broadcast: twice, handlers };
   });
-  expect(search("link", program).failure?.problem).toBe('n1 delivered "A" twice.');
+  expect(search("link", program).failure?.problem).toEqual({ problem: 'n1 delivered "A" twice.' });
 });
 
 describe("each promise is broken by the next weaker broadcast", () => {
@@ -84,7 +84,7 @@ describe("each promise is broken by the next weaker broadcast", () => {
     ["total", causal, [], 'n1 delivered "red" before "blue", and n2 the other way round.'],
   ] as const)("%s", (promise, weaker, surprises, problem) => {
     const { failure } = search(promise, asNode(weaker));
-    expect(failure?.problem).toBe(problem);
+    expect(failure?.problem).toMatchObject({ problem });
     expect(failure?.run.surprises.map((place) => describePlace(failure.run.places[place]))).toEqual(surprises);
   });
 });

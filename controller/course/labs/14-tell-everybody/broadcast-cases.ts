@@ -3,7 +3,7 @@
 import type { Json } from "../../../../device/json.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import type { ClientRequest, Judge, SmallCase } from "../../../../sim/nodes/surprises.ts";
-import { type BroadcastPromise, checkDeliveries } from "../../../check/workloads/orders.ts";
+import { type BroadcastPromise, type Contradiction, checkDeliveries } from "../../../check/workloads/orders.ts";
 
 /** The case for a promise. Its program must support the workload `broadcast`. */
 export function broadcastCase(promise: BroadcastPromise): SmallCase {
@@ -20,7 +20,7 @@ export function broadcastCase(promise: BroadcastPromise): SmallCase {
 }
 
 /** Judges the runs of such a case. */
-export function broadcastJudge(promise: BroadcastPromise): Judge {
+export function broadcastJudge(promise: BroadcastPromise): Judge<Contradiction> {
   return ({ calls, views, dead }) =>
     checkDeliveries(promise, {
       sent: calls.map(({ node, body, view }) => ({ message: body["message"], node, after: messagesOf(view) })),

@@ -46,7 +46,6 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
     patienceMs: 20_000,
     narrator: broadcastNarrator,
     placeOfView: placeOfDelivery,
-    stall: /but (\w+) never delivered it\.$/,
   });
   // Without a death, the later promises add nothing to the first.
   const long = promise === "best-effort" ? [oldCopies, relay(promise), deadMinority, unusualTexts] : [relay(promise)];

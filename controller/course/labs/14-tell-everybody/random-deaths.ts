@@ -4,6 +4,7 @@ import type { Program } from "../../../../device/node/index.ts";
 import type { Random } from "../../../../device/random.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { Judge } from "../../../../sim/nodes/surprises.ts";
+import type { Problem } from "../../check.ts";
 import { type LongCase, withRandomSteps } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
@@ -16,7 +17,7 @@ const ids = boardsOf(5);
 const runs = 400;
 
 /** Every message waits until a step lets it arrive. After the last step, those of the survivors arrive. */
-export function randomDeaths(programOf: (learner: Learner) => Program, judge: Judge): LongCase {
+export function randomDeaths(programOf: (learner: Learner) => Program, judge: Judge<Problem>): LongCase {
   return withRandomSteps(runs, drawSteps, (learner, steps) => {
     const run = new ScriptedRun(learner, programOf(learner), ids, { type: "read" });
     run.isLate = ({ src, dest }) => src !== dest;

@@ -169,7 +169,8 @@ function talkOf(utterances: readonly Utterance[]): SmallCase {
 }
 
 /** Nodes do not die here, so a message that is never delivered is a mistake. */
-const judgeCausal: Judge = (run) => broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run);
+const judgeCausal: Judge = (run) =>
+  (broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run))?.problem ?? null;
 
 const shortTalksCheck = surpriseCheck({
   program: programOf,

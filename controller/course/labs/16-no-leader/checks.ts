@@ -7,7 +7,7 @@ import type { Random } from "../../../../device/random.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
-import type { Check } from "../../check.ts";
+import type { Check, Problem } from "../../check.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
 import {
@@ -39,7 +39,6 @@ export function registerCheck(promise: RegisterPromise): Check {
     patienceMs: 20_000,
     narrator: registerNarrator,
     looks: registerLooks(),
-    stall: /^(\w+) never answers/,
   });
   if (promise !== "atomic") return withLongCases(small, [unusualTexts]);
   return withLongCases(small, [slowCopies, contestedRead, shortcuts, withRandomSteps(80, drawSteps, playSteps)]);
@@ -253,10 +252,11 @@ function drawCase(random: Random): SmallCase {
   return caseOf(...registerCase.ids.map((node) => Array.from({ length: random.between(1, 4) }, () => requestAt(node))));
 }
 
-function judge(run: SmallRun, promise: RegisterPromise): string | null {
+function judge(run: SmallRun, promise: RegisterPromise): Problem | null {
   const waiting = run.calls.find(({ answer }) => answer === null);
-  if (waiting !== undefined) return `${waiting.node} never answers a ${waiting.body.type}. Is \`then\` called?`;
-  return judgeAnswers(run, promise);
+  if (waiting === undefined) return judgeAnswers(run, promise);
+  const { node, body } = waiting;
+  return { problem: `${node} never answers a ${body.type}. Is \`then\` called?`, stuck: [node] };
 }
 
 function judgeAnswers(run: SmallRun, promise: RegisterPromise): string | null {

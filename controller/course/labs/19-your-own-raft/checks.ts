@@ -87,6 +87,7 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
   const programProblem = isStorm ? problem.replace(/ The last is .*/s, "") : problem;
   return {
     problem: property === "program" ? programProblem : `Broken: "${property}". ${problem}`,
+    facts: { property },
     isStorm,
     ...(violation !== null &&
       violation === result.stage?.stall &&

@@ -84,7 +84,7 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
     },
     repeat: (learner, again) => (isSchedule(again) ? failureOf(learner, again, "the same case as before") : null),
     trySeed: (learner, seed) => trySeed(learner, seeds + seed, requestsOf(learner)),
-    playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules, stall: /no decision at (.+?):/ },
+    playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules },
   };
 }
 
@@ -157,11 +157,11 @@ function smallestFailure(learner: Learner, schedule: Schedule, problem: string |
 }
 
 function failureOf(learner: Learner, again: Schedule, found: string): Failure | null {
-  const { problem, story, ids, moves, isStorm } = play(learner, again, patience.verdict, true);
+  const { problem, story, ids, moves, isStorm, stuck } = play(learner, again, patience.verdict, true);
   if (problem === null) return null;
   const recording =
     learner.tracedLines && playgroundOf(learner, decisionRules(learner), { ids, seed: 1, moves }).recording;
-  return { problem, found, picture: [], story, recording, isStorm, again };
+  return { problem, facts: { stuck }, found, picture: [], story, recording, isStorm, again };
 }
 
 function play(

@@ -54,6 +54,8 @@ export class DecisionRun {
   problem: string | null = null;
   /** Whether the problem is that the nodes keep trying. */
   isStorm = false;
+  /** The nodes that were asked and never decide, if that is the problem. */
+  stuck: readonly string[] | undefined;
   readonly #learner: Learner;
   readonly #isShown: boolean;
   readonly #decisions = new Decisions();
@@ -141,7 +143,8 @@ export class DecisionRun {
       if (isOver || this.#turns + due.length > turnsMax) {
         const reason = isOver ? "no message is on its way, and no timer runs" : "the nodes keep trying in vain";
         this.isStorm = !isOver;
-        this.problem = `The network is calm, but there is no decision at ${listed(waiting())}: ${reason}.`;
+        this.stuck = waiting();
+        this.problem = `The network is calm, but there is no decision at ${listed(this.stuck)}: ${reason}.`;
         return;
       }
       for (const [id, boot] of boots) {

@@ -14,7 +14,6 @@ type Ids = readonly string[];
 type Faults = (node: string, others: Ids, wait: Step) => readonly (readonly Step[])[];
 
 const upTo = (length: number) => Array.from({ length }, (_, at) => at);
-const stall = /^(\w+) stays locked|but (\w+) never does/;
 const idsOf = (shards: number) => boardsOf(shards + 1);
 const without = (ids: Ids, node: string) => ids.filter((id) => id !== node);
 const next = (times: number) => upTo(times).map((): Step => ({ kind: "next" }));
@@ -135,7 +134,7 @@ function checkOf(createPlans: () => readonly Plan[], found?: string): Check {
       return failed ?? { summary: `holds in all ${count(plans.length, "run")}`, failure: null };
     },
     repeat: (learner, again) => failureOf(learner, Object(again)),
-    playing: { usual: { ids: idsOf(2) }, rulesOf: transferRules, stall },
+    playing: { usual: { ids: idsOf(2) }, rulesOf: transferRules },
   };
 }
 

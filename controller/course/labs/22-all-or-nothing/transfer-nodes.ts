@@ -3,6 +3,7 @@
 import type { Json } from "../../../../device/json.ts";
 import type { Handlers, Node, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import type { Problem } from "../../check.ts";
 import type { Rules } from "../../play/rules.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
@@ -118,12 +119,17 @@ export function splitOf(accounts: Accounts): string | null {
 }
 
 /** What is wrong if the accounts stay as they are, or `null`. */
-export function unfinishedOf(accounts: Accounts, mustCommit: boolean): string | null {
+export function unfinishedOf(accounts: Accounts, mustCommit: boolean): Problem | null {
   const locked = shardWith(accounts, "locked");
-  if (locked !== undefined) return `${locked} stays locked forever, although all nodes run and new messages arrive.`;
+  if (locked !== undefined)
+    return {
+      problem: `${locked} stays locked forever, although all nodes run and new messages arrive.`,
+      stuck: [locked],
+    };
   const [committed, other] = [shardWith(accounts, "committed"), shardWith(accounts, "untouched", "aborted")];
   if (other === undefined) return null;
-  if (committed !== undefined) return `${committed} has committed, but ${other} never does.`;
+  if (committed !== undefined)
+    return { problem: `${committed} has committed, but ${other} never does.`, stuck: [other] };
   return mustCommit ? `${other} does not commit, although no account refuses and nothing goes wrong.` : null;
 }
 

@@ -3,7 +3,7 @@
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { listed } from "../../../base/words.ts";
-import type { Sentence } from "../../check.ts";
+import { type Sentence, stated } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import type { Finding } from "../../scenes/long-case.ts";
 import { worldRecordingOf } from "../../scenes/tracing.ts";
@@ -214,8 +214,8 @@ export function playTransfer(
   takeAll(ids.map((node) => ({ kind: "release", node })));
   pass(2, 100);
   finish();
-  problem ??= unfinished();
-  return problem === null ? null : { problem, story, recording, isStorm: problem === endless };
+  const found = problem ?? unfinished();
+  return found === null ? null : { ...stated(found), story, recording, isStorm: problem === endless };
 }
 
 function namesOf(flights: readonly Flight[]): string {

@@ -1,5 +1,6 @@
 import { signal } from "@preact/signals-core";
 import { beforeEach, expect, test } from "vitest";
+import type { Facts } from "../../../course/check.ts";
 import type { CheckName } from "../../../course/labs/checks.ts";
 import { gradeAfterSeeds, type Result } from "../../../course/session.ts";
 import type { Findings } from "../../../course/steps/finding.ts";
@@ -20,8 +21,8 @@ function openLab() {
     guide.follow(result);
   };
   /** The present code fails a check, and its steps are missing from `open` on. */
-  const fail = (check: CheckName, open: string, problem = "", others: Findings = {}): void =>
-    show(gradeAfterSeeds(lab, failureAt(lab.instructions, check, open, problem, others)));
+  const fail = (check: CheckName, open: string, problem = "", others: Findings = {}, facts: Facts = {}): void =>
+    show(gradeAfterSeeds(lab, { ...failureAt(lab.instructions, check, open, problem, others), facts }));
   const type = (...verdict: Parameters<typeof fail>): void => {
     work.source += ".";
     fail(...verdict);
@@ -51,7 +52,7 @@ test("given a failure, then it is put down to a step only if the model fails ali
   const { guide, fail, type } = openLab();
   fail("raft-elect", "raft-vote", "TypeError");
   expect(guide.unwrittenNote).toBeNull();
-  type("raft-elect", "raft-vote", 'n0 has no handler for "request_vote".');
+  type("raft-elect", "raft-vote", 'n0 has no handler for "request_vote".', {}, { isMissingHandler: true });
   expect(guide.unwrittenNote).toBe("Step 2 does not hold yet: ");
 });
 

@@ -75,7 +75,7 @@ function Details({ attempt: { lab }, grade: { results, failure }, seeds, cursor 
         <FailureDetails failure={failure} cursor={cursor} />
         <p class="small">
           {failure.rule !== undefined && guaranteeOf(failure, lab)} This run: {failure.found}.{" "}
-          {failure.found.includes("surprise") && aboutSurprises}
+          {failure.facts?.countsSurprises && aboutSurprises}
         </p>
       </>
     );

@@ -46,7 +46,9 @@ function judgeOrder(calls: readonly Call[], promise: BroadcastPromise): Judged {
     return { ...row, messages: [...inOrder] };
   });
   const wrong = checkDeliveries(promise, { sent, nodes }) ?? checkDeliveries(promise, { sent, nodes: asFirstRead });
-  return wrong === null ? kept(promise, `It holds: ${broadcastPromises[promise]}.`) : broken(promise, wrong, last);
+  return wrong === null
+    ? kept(promise, `It holds: ${broadcastPromises[promise]}.`)
+    : broken(promise, wrong.problem, last);
 }
 
 /** A set to which elements are only added. */
