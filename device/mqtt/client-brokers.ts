@@ -7,6 +7,7 @@ import { type Topics, topicsOf } from "../transport/topics.ts";
 import type { StatusOrigin } from "./client-statuses.ts";
 import { Connection } from "./connection.ts";
 import type { Keys } from "./keys.ts";
+import type { Obstacle } from "./obstacle.ts";
 
 /** Settings of `ClientBrokers`. */
 export type ClientBrokersSettings = {
@@ -40,7 +41,7 @@ export type BrokerStanding = {
   readonly foreignName?: string;
 };
 
-type Link = { readonly url: string; readonly connection: Connection; failure: string };
+type Link = { readonly url: string; readonly connection: Connection; failure: string; obstacle?: Obstacle | undefined };
 
 /** Half of what boards accept: the size of a payload is estimated before it is encoded. */
 const payloadBytesMax = 256 * 1024;
@@ -74,6 +75,11 @@ export class ClientBrokers {
       failure,
       ...(foreignName !== null && { foreignName }),
     }));
+  }
+
+  /** Those of each broker's last failure to connect. */
+  get obstacles(): readonly Obstacle[] {
+    return this.#links.flatMap(({ obstacle }) => obstacle ?? []);
   }
 
   publish(requests: readonly AnyRequest[], { board, again }: PublishOptions): void {
@@ -133,8 +139,9 @@ export class ClientBrokers {
           this.#lastReplied = link;
           handlers.reply(payload.toString());
         },
-        failed: (reason) => {
+        failed: (reason, _isAbsent, obstacle) => {
           link.failure = reason;
+          link.obstacle = obstacle;
         },
       },
     });

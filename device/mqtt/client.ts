@@ -31,6 +31,7 @@ import { secureContextOf } from "./connection.ts";
 import { GatewayWatch } from "./gateway-watch.ts";
 import { namesResolved } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
+import type { Obstacle } from "./obstacle.ts";
 import { commonNameOf } from "./read-keys.ts";
 import { localNetworkAdvice, mdnsAdvice } from "./system-advice.ts";
 
@@ -189,8 +190,9 @@ export async function connect(options: ConnectOptions): Promise<ConnectedClient>
   const isDefault = options.connectWithinMs === undefined && deadlineMs === defaultDeadlineMs;
   if (await isUpInTime(client, connectWithinMs, namesResolved(isDefault ? urls : []))) return client;
   const brokers = client.brokers();
+  const { obstacles } = clientBrokers;
   await client.close();
-  throw connectError(cluster, brokers, connectWithinMs);
+  throw connectError(cluster, brokers, obstacles, connectWithinMs);
 }
 
 function isUpInTime(client: ConnectedClient, withinMs: number, start: Promise<void>): Promise<boolean> {
@@ -205,25 +207,32 @@ function isUpInTime(client: ConnectedClient, withinMs: number, start: Promise<vo
   });
 }
 
-function connectError(cluster: string, brokers: readonly BrokerStanding[], withinMs: number): ConnectError {
+function connectError(
+  cluster: string,
+  brokers: readonly BrokerStanding[],
+  obstacles: readonly Obstacle[],
+  withinMs: number,
+): ConnectError {
   const failures = brokers.map(({ url, failure }) => `${url} (${failure === "" ? "no answer" : failure})`).join("; ");
   if (brokers.some(({ foreignName }) => foreignName !== undefined)) {
     const cause =
       "A certificate is from another authority: these are the keys of another bench, or one side has missed a change of keys.";
     return new ConnectError("unreachable", `No broker of ${cluster} accepts these keys: ${failures}. ${cause}`, true);
   }
-  const closing = brokers.some(({ failure }) => closedByBroker.test(failure))
+  const isClosed = obstacles.some(({ kind }) => kind === "closed") || closedByBroker.test(failures);
+  const closing = isClosed
     ? " A broker that closes connections may be full, or may require the keys of its bench."
     : "";
-  const advice = mdnsAdvice(failures) ?? "Check that the brokers are running and that this machine can reach them.";
+  const advice =
+    mdnsAdvice(failures, obstacles) ?? "Check that the brokers are running and that this machine can reach them.";
   return new ConnectError(
     "unreachable",
     `No broker of ${cluster} could be reached within ${withinMs} ms: ${failures}.${closing} ${advice}${localNetworkAdvice(failures)}`,
   );
 }
 
-/** Matches the failures that mean that the broker was reached and closed the connection. */
-const closedByBroker = /ECONNRESET|EPIPE|closed the connection/;
+/** Matches Node's errors that mean that the broker was reached and closed the connection. */
+const closedByBroker = /ECONNRESET|EPIPE/;
 
 /** What is wrong with the options; `null` if nothing is. */
 function problemOf({ cluster, brokers, keys }: ConnectOptions, name: string): string | null {

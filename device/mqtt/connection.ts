@@ -19,6 +19,7 @@ import { printable } from "../printable.ts";
 import { hostIn, isResolving, sharedLookup } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
 import { cacheLengthOf } from "./length-cache.ts";
+import { type Obstacle, ObstacleError } from "./obstacle.ts";
 import { foreignNameIn } from "./other-keys.ts";
 import { PingPatience } from "./ping-patience.ts";
 import { resetSocket } from "./reset-socket.ts";
@@ -56,7 +57,7 @@ export type ConnectionHandlers = {
    * An attempt to connect failed. Called again only when the reason changes. `isAbsent`: the host answered, but no broker
    * accepted the client.
    */
-  failed?(reason: string, isAbsent: boolean): void;
+  failed?(reason: string, isAbsent: boolean, obstacle?: Obstacle): void;
 };
 
 /** A connection to a broker: over a socket (`Connection`), or within one process (`LocalConnection`). */
@@ -268,7 +269,7 @@ export class Connection implements BrokerConnection {
     this.#connectTimeoutMs = connectTimeoutMs;
     // A name may have several addresses to try. A lookup that outlasts this attempt serves a later one.
     const unreachable = setTimeout(
-      () => tcpSocket.destroy(new Error("no answer")),
+      () => tcpSocket.destroy(new ObstacleError("no answer", { kind: "unanswered" })),
       isIP(target) === 0 ? connectTimeoutMs : tcpTimeoutMs,
     );
     tcpSocket.once("close", () => clearTimeout(unreachable));
@@ -317,7 +318,8 @@ export class Connection implements BrokerConnection {
     if (!this.#isEnded) this.#retry = setTimeout(() => this.#client.connect(), anyOf(this.#retryAfterMs));
     if (!this.#isUp) {
       this.#prefersOtherAddress = !this.#prefersOtherAddress;
-      if (!this.#isFailureReported && !this.#isEnded) this.#onError(new Error(closedDuringConnect), true);
+      if (!this.#isFailureReported && !this.#isEnded)
+        this.#onError(new ObstacleError(closedDuringConnect, { kind: "closed" }), true);
       return;
     }
     this.#isUp = false;
@@ -326,16 +328,19 @@ export class Connection implements BrokerConnection {
 
   #onError(error: Error, isAbsent = errorCode(error) === "ECONNREFUSED"): void {
     this.#isFailureReported = true;
-    const reason = this.#reasonFor(error);
+    const { reason, obstacle } = this.#explain(error);
     if (reason === this.#lastFailure) return;
     this.#lastFailure = reason;
-    this.#settings.handlers.failed?.(reason, isAbsent);
+    this.#settings.handlers.failed?.(reason, isAbsent, obstacle);
   }
 
-  #reasonFor(error: Error): string {
-    if (this.#foreignName !== null) return `${printable(this.#foreignName)} answers with other keys`;
+  #explain(error: Error): { readonly reason: string; readonly obstacle?: Obstacle } {
+    if (this.#foreignName !== null) return { reason: `${printable(this.#foreignName)} answers with other keys` };
     const host = hostIn(this.#settings.url);
-    return isResolving(host) ? `the name ${host} is slow to resolve, or unknown` : messageOf(error) || String(error);
+    if (isResolving(host))
+      return { reason: `the name ${host} is slow to resolve, or unknown`, obstacle: { kind: "unresolved", host } };
+    const reason = messageOf(error) || String(error);
+    return error instanceof ObstacleError ? { reason, obstacle: error.obstacle } : { reason };
   }
 }
 

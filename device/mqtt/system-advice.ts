@@ -2,6 +2,7 @@
 
 import { existsSync, readFileSync, statfsSync, statSync } from "node:fs";
 import { shellWord } from "../printable.ts";
+import type { Obstacle } from "./obstacle.ts";
 
 /** The types of file system with which WSL mounts the drives of Windows: 9P in version 2, DrvFs in version 1. */
 const windowsDrives = [0x0102_1997, 0x5346_4846];
@@ -37,9 +38,10 @@ export function localNetworkAdvice(failure: string): string {
 }
 
 /** What to do about a `.local` name that did not resolve, in sentences; `null` for other failures. */
-export function mdnsAdvice(failure: string): string | null {
-  const unresolved = /(ENOTFOUND|EAI_\w+|the name|resolve hostname) \S+\.local\.?(?![\w.-])/i;
-  if (!unresolved.test(failure)) return null;
+export function mdnsAdvice(failure: string, obstacles: readonly Obstacle[] = []): string | null {
+  const unresolved = /(ENOTFOUND|EAI_\w+|resolve hostname) \S+\.local\.?(?![\w.-])/i;
+  const isPending = obstacles.some((each) => each.kind === "unresolved" && /\.local\.?$/i.test(each.host));
+  if (!isPending && !unresolved.test(failure)) return null;
   const advice =
     "A .local name resolves only once its machine has booted, and only on the same network: not from a guest Wi-Fi or through a VPN.";
   if (process.platform !== "linux" || hasMdnsModule()) return advice;

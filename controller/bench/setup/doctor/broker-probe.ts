@@ -6,14 +6,21 @@ import { messageOf } from "../../../../device/errors.ts";
 import { Connection } from "../../../../device/mqtt/connection.ts";
 import { namesResolved } from "../../../../device/mqtt/host-names.ts";
 import type { Keys } from "../../../../device/mqtt/keys.ts";
+import type { Obstacle } from "../../../../device/mqtt/obstacle.ts";
 import { controllerName, topicsOf } from "../../../../device/transport/topics.ts";
 import { inTime } from "../../../base/in-time.ts";
 import { patient } from "../../../base/patience.ts";
 
+/** A broker that did not accept a connection. */
+export type Unreachable = {
+  readonly kind: "unreachable";
+  readonly reason: string;
+  readonly obstacle?: Obstacle | undefined;
+};
+
 /** The result of a probe. */
 export type ProbeResult =
-  /** It did not accept a connection. */
-  | { readonly kind: "unreachable"; readonly reason: string }
+  | Unreachable
   /** Its certificate, which has this name, is from another authority. */
   | { readonly kind: "otherKeys"; readonly name: string }
   /** It accepted a connection, but did not deliver messages. */
@@ -57,10 +64,10 @@ export async function probeBroker(probe: BrokerProbe): Promise<ProbeResult> {
     const publisher = new ProbeClient(probe, () => undefined);
     clients.push(subscriber, publisher);
     const failures = await Promise.all(clients.map((client) => client.failure()));
-    const [reason] = failures.filter((failure) => failure !== null);
+    const [unreachable] = failures.filter((failure) => failure !== null);
     const { foreignName } = subscriber.connection;
     if (foreignName !== null) return { kind: "otherKeys", name: foreignName };
-    if (reason !== undefined) return { kind: "unreachable", reason };
+    if (unreachable !== undefined) return unreachable;
     await subscriber.subscribe(topic);
     return await measure(
       echo,
@@ -102,7 +109,7 @@ async function measure(echo: Echo, publishBySubscriber: OnText, publish: OnText)
 class ProbeClient {
   readonly connection: Connection;
   readonly #isUp: Promise<true>;
-  #reason = "no answer";
+  #failure: Unreachable = { kind: "unreachable", reason: "no answer", obstacle: { kind: "unanswered" } };
 
   /** @throws {RangeError} for an `mqtts` address without keys */
   constructor({ url, keys }: BrokerProbe, onText: OnText) {
@@ -118,16 +125,16 @@ class ProbeClient {
         up: noteUp,
         down: () => undefined,
         message: (_topic, payload) => onText(payload.toString("utf8")),
-        failed: (why) => {
-          this.#reason = why;
+        failed: (reason, _isAbsent, obstacle) => {
+          this.#failure = { kind: "unreachable", reason, obstacle };
         },
       },
     });
   }
 
   /** Resolves with `null` once connected, or with the reason if that takes too long. */
-  async failure(): Promise<string | null> {
-    return (await inTime(this.#isUp, patient(upMsMax))) === null ? this.#reason : null;
+  async failure(): Promise<Unreachable | null> {
+    return (await inTime(this.#isUp, patient(upMsMax))) === null ? this.#failure : null;
   }
 
   async subscribe(topic: string): Promise<void> {

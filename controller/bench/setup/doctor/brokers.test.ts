@@ -38,12 +38,10 @@ describe("a broker", () => {
   });
 
   it.each([
-    ["the name pi-1.local is slow to resolve, or unknown", /guest Wi-Fi/],
     ["getaddrinfo EAI_AGAIN pi-1.local", /guest Wi-Fi/],
     ["getaddrinfo ENOTFOUND pi-1.local.example.org", /^This host name is unknown/],
     ["connect ECONNREFUSED 192.168.7.2:1883", /No program listens there/],
     ["getaddrinfo ENOTFOUND rack.local", /IP address/],
-    ["no answer", /cable plugged in/],
     ["connack timeout", /does not answer/],
     ["Hostname/IP does not match certificate's altnames", /adrift init/],
     ["certificate has expired", /not valid today/],
@@ -52,6 +50,16 @@ describe("a broker", () => {
   ])("given that it cannot be reached (%s), then the advice fits the reason", (reason, advice) => {
     expect(judge({ kind: "unreachable", reason })).toMatchObject([
       { condition: "wrong", what: expect.stringContaining(reason), advice: expect.stringMatching(advice) },
+    ]);
+  });
+
+  it.each([
+    [{ kind: "unresolved", host: "pi-1.local" }, /guest Wi-Fi/],
+    [{ kind: "unresolved", host: "pi-1.local.example.org" }, /^Write its IP address/],
+    [{ kind: "unanswered" }, /cable plugged in/],
+  ])("given the obstacle %j, then the advice fits it, whatever the reason says", (obstacle, advice) => {
+    expect(judge({ kind: "unreachable", reason: "it fails", obstacle })).toMatchObject([
+      { condition: "wrong", what: expect.stringContaining("it fails"), advice: expect.stringMatching(advice) },
     ]);
   });
 

@@ -9,7 +9,7 @@ import { benchCommand, initCommand } from "../../../base/advice.ts";
 import { withoutFetching } from "../../../base/invocation.ts";
 import { slowAdvice } from "../../../base/patience.ts";
 import { splitAddress } from "../../cluster/access.ts";
-import type { ProbeResult } from "./broker-probe.ts";
+import type { ProbeResult, Unreachable } from "./broker-probe.ts";
 import { type Finding, ok, warning, wrong } from "./finding.ts";
 
 /** The largest part of the heartbeat interval that a message may take. Slower messages cause needless elections. */
@@ -37,11 +37,7 @@ export function judgeBroker(
   switch (result.kind) {
     case "unreachable":
       return [
-        wrong(
-          where,
-          unreachableWords(result.reason),
-          adviceFor(start, result.reason) + localNetworkAdvice(result.reason),
-        ),
+        wrong(where, unreachableWords(result.reason), adviceFor(start, result) + localNetworkAdvice(result.reason)),
       ];
     case "otherKeys": {
       const what = `it answers with other keys: its certificate for ${printable(result.name)} is from another authority`;
@@ -115,18 +111,18 @@ function judgeTimes(where: string, { roundTripMs, burstMs }: Times, heartbeatMs:
   return findings.length > 0 ? findings : [ok(where, `a message takes ${roundTripMs.toFixed(1)} ms`)];
 }
 
-function adviceFor(start: readonly string[], reason: string): string {
+function adviceFor(start: readonly string[], { reason, obstacle }: Unreachable): string {
   if (/ECONNREFUSED/.test(reason)) {
     return `No program listens there. Start it on its machine ("${withoutFetching(benchCommand("broker", ...start))}", or Mosquitto), or correct its address in the bench's file.`;
   }
   if (/connack timeout/i.test(reason))
     return `A program listens there and does not answer. Restart the broker. ${slowAdvice()}`;
-  const forMdns = mdnsAdvice(reason);
+  const forMdns = mdnsAdvice(reason, obstacle && [obstacle]);
   if (forMdns !== null) return `${forMdns} A network without mDNS needs IP addresses in the bench's file.`;
-  if (/slow to resolve/.test(reason)) return `Write its IP address into the bench's file. ${slowAdvice()}`;
+  if (obstacle?.kind === "unresolved") return `Write its IP address into the bench's file. ${slowAdvice()}`;
   if (/ENOTFOUND|EAI_AGAIN/.test(reason))
     return "This host name is unknown. Write its IP address into the bench's file.";
-  if (/EHOSTUNREACH|ENETUNREACH|no answer|ETIMEDOUT/.test(reason)) {
+  if (obstacle?.kind === "unanswered" || /EHOSTUNREACH|ENETUNREACH|ETIMEDOUT/.test(reason)) {
     return "Is it switched on, is its cable plugged in, and is this machine on the same network?";
   }
   if (/altname|not in the cert/i.test(reason)) {
