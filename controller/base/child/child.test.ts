@@ -23,7 +23,7 @@ test("given a child that has ended, then its last messages still arrive, and sen
   await once(child.process, "close");
   child.send("late");
   expect([await child.receive(), await child.receive(), await child.receive()]).toEqual(["first", "last", null]);
-  expect(child.endedWith).toBe("status 3");
+  expect([child.endedWith, child.status]).toEqual(["status 3", 3]);
 });
 
 test("given a child that cannot start, then it has ended with that error", async () => {
@@ -31,6 +31,7 @@ test("given a child that cannot start, then it has ended with that error", async
   child.send("order");
   await child.end();
   expect([await child.receive(), child.endedWith]).toEqual([null, expect.stringContaining("ENOENT")]);
+  expect(child.status).toBeNull();
 });
 
 test.each([

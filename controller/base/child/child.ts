@@ -22,6 +22,8 @@ export class Child<Order extends Serializable, Message> {
   readonly process: ChildProcess;
   /** What ended the process, such as `SIGKILL` or `status 1`; `null` until then, and while its output is still being read. */
   endedWith: string | null = null;
+  /** Its exit status; `null` while it runs, and if a signal or an error has ended it. */
+  status: number | null = null;
   readonly #hasOwnGroup: boolean;
   readonly #inbox: AsyncIterator<Message[]>;
   readonly #closed: Promise<void>;
@@ -32,12 +34,13 @@ export class Child<Order extends Serializable, Message> {
     this.#hasOwnGroup = hasOwnGroup;
     this.#inbox = on(started, "message", { close: ["close"] });
     this.#closed = new Promise((resolve) => {
-      const close = (cause: string): void => {
+      const close = (cause: string, status: number | null = null): void => {
+        if (this.endedWith === null) this.status = status;
         this.endedWith ??= cause;
         resolve();
       };
       started.on("error", ({ message }) => close(message));
-      started.on("close", (status, signal) => close(signal ?? `status ${status}`));
+      started.on("close", (status, signal) => close(signal ?? `status ${status}`, status));
     });
     if (hasOwnGroup) started.on("exit", () => platform.killGroup(started));
   }

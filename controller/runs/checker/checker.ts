@@ -75,7 +75,7 @@ export class Checker {
     child.send(job);
     try {
       for (;;) {
-        const message = (await child.receive()) ?? explainEnd(child.endedWith, this.#errors, job);
+        const message = (await child.receive()) ?? explainEnd(child, this.#errors, job);
         if (message.kind === "progress") this.progress = message.progress;
         else if (message.kind === "more") child.send({ piece: (await pieces.next()).value ?? null });
         else return message;
@@ -99,11 +99,15 @@ export class Checker {
 }
 
 /** @throws UserError if a user's model has ended the process. Adrift's own errors arrive as messages. */
-function explainEnd(cause: string | null, errors: string, { modelPath }: Job): CheckerMessage {
+function explainEnd(
+  { endedWith: cause, status }: Child<Job | Piece, CheckerMessage>,
+  errors: string,
+  { modelPath }: Job,
+): CheckerMessage {
   // Linux ends a process with SIGKILL when the machine's memory is full.
   const isFull = cause === "SIGKILL" || /out of memory|Allocation failed|invalid (?:\w+ )?size|bad_alloc/i.test(errors);
   if (isFull) return { kind: "full" };
-  if (modelPath === undefined || !cause?.startsWith("status"))
+  if (modelPath === undefined || status === null)
     return { kind: "fault", stack: `The checker ended (${cause}). ${errors}` };
   const question = "Does it call process.exit, or throw in a timer or a promise?";
   throw new UserError(`${basename(modelPath)} ended the check with ${cause}. ${question}\n${errors}`.trimEnd());
