@@ -76,6 +76,10 @@ describe.skipIf(lacks(...homeParts))("the storage of three adopted Pis", () => {
   test("given an overlay, then the board stays out, and returns with its data when that is switched off", async () => {
     await restart("three", overlay, ssdOf("three"));
     await expectRefusal("/var/lib/adrift is on an overlay");
+    await home.type("adrift backup early.backup --bench bench.yaml");
+    await expectFailure("adrift restore early.backup --bench bench.yaml", "/var/lib/adrift is on an overlay");
+    await home.type("(cat bench.yaml; echo 'quotaMegabytes: 40') >other.yaml");
+    await expectFailure("adrift deploy three --bench other.yaml", "/var/lib/adrift is on an overlay");
     await restart("three", ssdOf("three"));
     await expectSameMember();
   });

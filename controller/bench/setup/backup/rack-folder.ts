@@ -16,6 +16,7 @@ import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { commandAt } from "../../cutters/hosts/command-host.ts";
 import { formatsOf } from "../deploy/going-back.ts";
 import { dataFolderIn } from "../deploy/settings.ts";
+import { storageProblemOf } from "../deploy/storage-problem.ts";
 import type { BoardFolder } from "./site.ts";
 
 const commandMsMax = 120_000;
@@ -33,6 +34,8 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
     if (status !== 0) throw new BenchFailure(`${host.name}: ${err.trim() || `a command ended with status ${status}`}`);
     return out;
   };
+  const unfitStorage = await storageProblemOf((script) => execute(asRoot(["sh", "-c", script])));
+  if (unfitStorage !== null) throw new BenchFailure(`${host.name}: ${unfitStorage}`);
   const data = dataFolderIn(await execute(asRoot(["sh", "-c", `cat ${root}/etc/adrift/board.yaml`])));
   // Paths are arguments, so that no shell interprets them.
   const inData = (script: string, ...paths: readonly string[]) =>

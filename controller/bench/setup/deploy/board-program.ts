@@ -7,6 +7,7 @@ import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { formatsOf, whyNotGoBack } from "./going-back.ts";
 import type { Program, ProgramFile } from "./program.ts";
 import { changedKeys, dataFolderIn, whyNotChange } from "./settings.ts";
+import { storageProblemOf } from "./storage-problem.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
@@ -46,6 +47,8 @@ export class BoardProgram {
 
   /** Why the program with this text would refuse the board's data, or lose some; `null` if it would not. */
   async whyNotChangeTo(text: string): Promise<string | null> {
+    const unfitStorage = await storageProblemOf((script) => this.#run(script));
+    if (unfitStorage !== null) return unfitStorage;
     const formats = formatsOf(text);
     if (formats === null) return null;
     // For a program that knows labels, the label decides alone.

@@ -3,7 +3,7 @@
 import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
-import { readStorageCheck } from "../cards/board-files.ts";
+import { printStorageProblem, storageFunctions } from "../deploy/storage-problem.ts";
 
 /** The fact `kernel` if `dmesg` fails. An empty one means that the log has no errors. */
 export const unreadableLog = "dmesg has failed";
@@ -22,7 +22,7 @@ const commands = {
   space: 'df -Pk / "$data"',
   mounts:
     'for point in / $(findmnt -rn -o TARGET -T "$data" | uniq | grep -vx /); do grep -F " $point " /proc/mounts; done',
-  storage: '[ -f /etc/adrift/board.yaml ] && storage_problem "$data"',
+  storage: printStorageProblem,
   storageRisk: '[ -f /etc/adrift/board.yaml ] && storage_risk "$data"',
   // systemd ends with this status if it cannot set up a StateDirectory, which the unit had up to version 0.6.0.
   rejectedLink: "[ -L /var/lib/adrift ] && systemctl show --property=ExecMainStatus --value adrift | grep -x 238",
@@ -35,10 +35,6 @@ const commands = {
 /** The output of each command; empty if it has failed. */
 export type SystemFacts = Readonly<Record<keyof typeof commands, string>>;
 
-/** Sets what `storage.sh` takes from the installer, and the data directory. */
-const preamble = `root=; run() { "$@"; }
-  data=$(sed -n 's/^data: *//p' /etc/adrift/board.yaml 2>/dev/null | grep -m 1 ^/ || echo /var/lib/adrift)`;
-
 const separator = "--- adrift ---";
 const probeMsMax = 20_000;
 
@@ -46,7 +42,7 @@ const probeMsMax = 20_000;
 export async function probeSystem(host: Pick<CommandHost, "run">): Promise<SystemFacts | null> {
   const script = Object.values(commands).map((command) => `(${command}) 2>/dev/null; echo '${separator}'`);
   const result = await host
-    .run(asRoot(["sh", "-c", [preamble, readStorageCheck(), ...script].join("\n")]), "", abortedAfter(probeMsMax))
+    .run(asRoot(["sh", "-c", [storageFunctions(), ...script].join("\n")]), "", abortedAfter(probeMsMax))
     .catch(() => null);
   if (result?.status !== 0) return null;
   const outputs = result.out.split(separator);
