@@ -36,6 +36,8 @@ export type ClusterOptions = {
   readonly cluster?: string;
   readonly keys?: string;
   readonly as?: string;
+  /** The advice for brokers that are only slow, of a command without `--timeout`. */
+  readonly slowAdvice?: string;
   /** In milliseconds. */
   readonly timeout: number;
 };
@@ -88,7 +90,7 @@ function clusterOn({ bench, folder }: Rack, keys: string | null): RunningCluster
  */
 export async function withClient<Result>(
   target: RunningCluster,
-  { as, timeout }: ClusterOptions,
+  { as, timeout, slowAdvice = "If they are only slow, raise --timeout." }: ClusterOptions,
   use: (client: ConnectedClient) => Promise<Result>,
   settings: Pick<ConnectOptions, "name" | "retryAfterMs"> = {},
 ): Promise<Result> {
@@ -102,7 +104,7 @@ export async function withClient<Result>(
   }).catch(async (error: unknown) => {
     if (!(error instanceof ConnectError)) throw error;
     if (error.reason === "options") throw new UserError(error.message);
-    throw new BenchFailure(await whyUnconnected(target, error));
+    throw new BenchFailure(await whyUnconnected(target, error, slowAdvice));
   });
   try {
     return await use(client);
@@ -117,11 +119,12 @@ export async function withClient<Result>(
 async function whyUnconnected(
   { keys, rack }: RunningCluster,
   { message, hasOtherKeys }: ConnectError,
+  slowAdvice: string,
 ): Promise<string> {
   if (hasOtherKeys) return `${message} ${otherKeysCure(benchCommand)}`;
   // A client without keys has tried another port, and has seen no certificate.
   const machines = keys === null && rack !== null ? await machinesWithOtherKeys(rack.bench, rack.folder) : [];
-  if (machines.length === 0) return `${message} If they are only slow, raise --timeout.`;
+  if (machines.length === 0) return `${message} ${slowAdvice}`;
   return `${otherKeysText(machines)}: this folder has none. Use the folder that has them. If it is lost, see docs/guide/keys.md.`;
 }
 

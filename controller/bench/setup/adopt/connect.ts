@@ -2,7 +2,7 @@
 
 import { join } from "node:path";
 import type { Bench } from "../../../../hardware/bench.ts";
-import { patient } from "../../../base/patience.ts";
+import { patient, slowAdvice } from "../../../base/patience.ts";
 import { listed } from "../../../base/words.ts";
 import { rackBrokers } from "../../cluster/access.ts";
 import type { Change } from "../members/change.ts";
@@ -31,7 +31,7 @@ export async function withCluster<Result>(
     // The plan has its own steps for the boards' settings.
     rack: null,
   };
-  const options = { broker: [], timeout: patient(answerMsMax) };
+  const options = { broker: [], timeout: patient(answerMsMax), slowAdvice: slowAdvice() };
   const limits = { waitMs: patient(progressMsMax), idleMs: patient(idleMsMax) };
   const places = listed(target.brokers.map(({ url }) => new URL(url).host));
   const notice = setTimeout(log, quietMs, `waiting for a connection to the brokers at ${places}`);
