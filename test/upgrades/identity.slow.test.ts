@@ -5,7 +5,7 @@ import { mkdirSync, readdirSync, readFileSync, rmSync, symlinkSync, writeFileSyn
 import { join } from "node:path";
 import { describe, expect, test } from "vitest";
 import { readDirectory } from "../../controller/bench/cluster/stopped-directories.ts";
-import { dataPath, readInstallation } from "../../controller/bench/setup/adopt/installation.ts";
+import { dataPath, readInstallation } from "../../controller/bench/setup/adopt/machines/installation.ts";
 import { provision } from "../../device/board/disk/data-folder.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
 import { isSince, type ReleaseName, readStored, releases, unpack } from "./stored.fixture.ts";

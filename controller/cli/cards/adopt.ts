@@ -4,7 +4,7 @@ import { printable } from "../../../device/printable.ts";
 import { confirms } from "../../base/answer.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { type AdoptionRequest, prepareAdoption, prepareRemoval, withMachines } from "../../bench/setup/adopt/adopt.ts";
-import { findRoute } from "../../bench/setup/adopt/session.ts";
+import { findRoute } from "../../bench/setup/adopt/machines/session.ts";
 import { certificateDays } from "../keys/commands.ts";
 import { showAdopted, showAdoption, showRemoval, showRemoved } from "./adopt-plan.ts";
 import { passwordsFromInput, passwordsFromTerminal } from "./sudo-passwords.ts";

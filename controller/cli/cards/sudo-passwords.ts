@@ -5,7 +5,7 @@ import { text } from "node:stream/consumers";
 import { ReadStream } from "node:tty";
 import { printable } from "../../../device/printable.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
-import type { AskPassword } from "../../bench/setup/adopt/session.ts";
+import type { AskPassword } from "../../bench/setup/adopt/machines/session.ts";
 
 /** How to get the password of each login. */
 export type SudoPasswords = (login: string) => AskPassword;

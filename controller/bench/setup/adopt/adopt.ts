@@ -1,4 +1,7 @@
-/** An adoption from its logins to its end: observe, plan, execute. All machines are checked before any is changed. */
+/**
+ * An adoption from its logins to its end: observe, plan, execute. All machines are checked before any is changed.
+ * `machines/` logs in to a Pi and describes it. `plan/` decides from that alone, without touching anything.
+ */
 
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
@@ -10,15 +13,15 @@ import { execute, installedMachines } from "./execute.ts";
 import { checkNetwork } from "./firewall.ts";
 import { hostNameWarnings } from "./host-names.ts";
 import { type ConnectedMachine, type Installer, runInstaller } from "./install.ts";
-import { dataPath } from "./installation.ts";
-import { inspect } from "./machine.ts";
+import { dataPath } from "./machines/installation.ts";
+import { inspect } from "./machines/machine.ts";
+import { type AskPassword, type Route, Session } from "./machines/session.ts";
 import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
 import { observeBootstrap, observeCluster, observeFolder } from "./observe.ts";
-import { refuse } from "./obstacles.ts";
-import { type Permissions, planAdoption } from "./plan.ts";
-import { planRemoval, planUninstall } from "./removal-plan.ts";
-import { type AskPassword, type Route, Session } from "./session.ts";
-import type { Plan } from "./steps.ts";
+import { refuse } from "./plan/obstacles.ts";
+import { type Permissions, planAdoption } from "./plan/plan.ts";
+import { planRemoval, planUninstall } from "./plan/removal-plan.ts";
+import type { Plan } from "./plan/steps.ts";
 
 /** The machines of one adoption. */
 export type Machines = readonly ConnectedMachine[];

@@ -24,8 +24,8 @@ import { admitMembers, removeMembers } from "../members/change.ts";
 import { withCluster } from "./connect.ts";
 import { checkNetwork, unreachableBrokers } from "./firewall.ts";
 import { type ConnectedMachine, type Installer, runInstaller, stageBoard } from "./install.ts";
-import { SessionFailure } from "./session.ts";
-import { type RestartStep, type Step, withRoster } from "./steps.ts";
+import { SessionFailure } from "./machines/session.ts";
+import { type RestartStep, type Step, withRoster } from "./plan/steps.ts";
 
 /** What the steps need. `path` is that of the bench's file, and `days` the validity of new certificates. */
 export type Executor = Installer & { readonly path: string; readonly days: number };

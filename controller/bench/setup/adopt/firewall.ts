@@ -12,8 +12,8 @@ import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { findSshLogin } from "../../keys/ssh-logins.ts";
 import { servedProtocols } from "../../protocol-ports.ts";
 import type { ConnectedMachine } from "./install.ts";
+import type { Session } from "./machines/session.ts";
 import { type Attempt, dialFrom, dialFromHere, dropsMdns, type Endpoint, listenOn, type Run } from "./port-probe.ts";
-import type { Session } from "./session.ts";
 
 /** Sentences about the network. With an obstacle the cluster would not work; a warning concerns clients, or is not certain. */
 export type NetworkFindings = { readonly obstacles: readonly string[]; readonly warnings: readonly string[] };

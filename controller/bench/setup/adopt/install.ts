@@ -13,10 +13,10 @@ import { boardCard } from "../cards/board-card.ts";
 import { adoptionFiles, readInstaller } from "../cards/board-files.ts";
 import type { BootstrapDecision } from "../cards/card-record.ts";
 import type { NodeArchive } from "../cards/node-archive.ts";
-import { dataPath } from "./installation.ts";
-import { afterInstaller, type Machine } from "./machine.ts";
-import type { Session } from "./session.ts";
-import type { Adoption } from "./steps.ts";
+import { dataPath } from "./machines/installation.ts";
+import { afterInstaller, type Machine } from "./machines/machine.ts";
+import type { Session } from "./machines/session.ts";
+import type { Adoption } from "./plan/steps.ts";
 
 /** A machine on which commands can run as root. */
 export type ConnectedMachine = Machine & { readonly session: Session };

@@ -21,13 +21,13 @@ import { findSshLogin, recordedHostKeys } from "../../keys/ssh-logins.ts";
 import { rejectsLogin } from "../../running/rejected-login.ts";
 import { type BootstrapDecision, decideBootstrap, type Intent, recordPath } from "../cards/card-record.ts";
 import { surveyOf } from "../members/change.ts";
-import { withAmendedBench } from "./amendments.ts";
 import { withCluster } from "./connect.ts";
-import { readInstallation } from "./installation.ts";
-import type { Machine } from "./machine.ts";
-import { newBenchText } from "./new-bench.ts";
-import { type Bootstrap, type Observed, type ObservedCluster, type Resident, silentCluster } from "./observed.ts";
-import { recoveredBenchText } from "./recovered-bench.ts";
+import { readInstallation } from "./machines/installation.ts";
+import type { Machine } from "./machines/machine.ts";
+import { withAmendedBench } from "./plan/amendments.ts";
+import { newBenchText } from "./plan/new-bench.ts";
+import { type Bootstrap, type Observed, type ObservedCluster, type Resident, silentCluster } from "./plan/observed.ts";
+import { recoveredBenchText } from "./plan/recovered-bench.ts";
 
 type Log = (line: string) => void;
 

@@ -2,10 +2,10 @@
 
 import { isDeepStrictEqual } from "node:util";
 import { stringify } from "yaml";
-import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
-import { enabledPorts } from "../../../../device/board/configuration/enabled-ports.ts";
-import { defaultSecurePort, splitAddress } from "../../cluster/access.ts";
-import type { Machine } from "./machine.ts";
+import type { BoardConfiguration } from "../../../../../device/board/configuration/configuration.ts";
+import { enabledPorts } from "../../../../../device/board/configuration/enabled-ports.ts";
+import { defaultSecurePort, splitAddress } from "../../../cluster/access.ts";
+import type { Machine } from "../machines/machine.ts";
 import { benchText, partsWithOwnBrokers, withPort } from "./new-bench.ts";
 
 /** The bench of the machines that have run a board; `null` if none has. Boards store no cables, switches or cutters. */

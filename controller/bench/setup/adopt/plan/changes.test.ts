@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { parseBench } from "../../../../hardware/bench.ts";
+import { parseBench } from "../../../../../hardware/bench.ts";
 import { blankMachine, type Pi } from "./model-boards.fixture.ts";
 import { RackModel } from "./rack-model.fixture.ts";
 import type { Plan } from "./steps.ts";

@@ -1,13 +1,13 @@
 /** What a plan is made from, as plain data, and the questions that several parts of a plan ask about it. */
 
-import type { BoardStatus } from "../../../../device/transport/envelope.ts";
-import { boardOf } from "../../../../device/transport/message-codec.ts";
-import type { Bench } from "../../../../hardware/bench.ts";
-import { type BoardStatuses, leaderOf } from "../../cluster/agreement.ts";
-import type { AuthorityId } from "../../keys/authority-id.ts";
-import type { FullSurvey } from "../members/plan.ts";
-import type { Installation, Settings } from "./installation.ts";
-import type { Machine } from "./machine.ts";
+import type { BoardStatus } from "../../../../../device/transport/envelope.ts";
+import { boardOf } from "../../../../../device/transport/message-codec.ts";
+import type { Bench } from "../../../../../hardware/bench.ts";
+import { type BoardStatuses, leaderOf } from "../../../cluster/agreement.ts";
+import type { AuthorityId } from "../../../keys/authority-id.ts";
+import type { FullSurvey } from "../../members/plan.ts";
+import type { Installation, Settings } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 
 /** What the folder's keys reach of the cluster, at the addresses in the bench's file. */
 export type ObservedCluster = {

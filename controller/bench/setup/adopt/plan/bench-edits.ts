@@ -1,11 +1,11 @@
 /** Edits the text of a `bench.yaml`. Its comments stay, and so does the layout of the lines that do not change. */
 
 import { type Document, isMap, isNode, isScalar, isSeq, parseDocument, visit, type YAMLMap, YAMLSeq } from "yaml";
-import { plainPunctuation } from "../../../../device/spelling/punctuation.ts";
-import { findWord } from "../../../../device/spelling/words.ts";
-import { type Bench, parseBench, YamlFileError } from "../../../../hardware/bench.ts";
-import { UserError } from "../../../base/shell.ts";
-import { splitAddress } from "../../cluster/access.ts";
+import { plainPunctuation } from "../../../../../device/spelling/punctuation.ts";
+import { findWord } from "../../../../../device/spelling/words.ts";
+import { type Bench, parseBench, YamlFileError } from "../../../../../hardware/bench.ts";
+import { UserError } from "../../../../base/shell.ts";
+import { splitAddress } from "../../../cluster/access.ts";
 import { freeName, withPort } from "./new-bench.ts";
 
 /** A bench's file with what it describes. `name` is for messages. */

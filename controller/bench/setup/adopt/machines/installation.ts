@@ -1,14 +1,14 @@
 /** Reads what Adrift has on a machine: its settings and its data. Changes nothing. */
 
-import { recordsFolder } from "../../../../device/backup/index.ts";
-import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
-import { defaultConfigurationPath } from "../../../../device/board/configuration/read-configuration.ts";
-import { incomingPrefix } from "../../../../device/board/disk/data-folder.ts";
-import type { ClusterIdentity } from "../../../../device/cluster-identity.ts";
-import { type BootRecord, bootFile } from "../../../../device/storage/boot-record.ts";
-import { type IdentifiedLog, identifyLog } from "../../../../device/storage/identify.ts";
-import { BenchFailure } from "../../../base/bench.ts";
-import { configurationIn } from "../deploy/address-book.ts";
+import { recordsFolder } from "../../../../../device/backup/index.ts";
+import type { BoardConfiguration } from "../../../../../device/board/configuration/configuration.ts";
+import { defaultConfigurationPath } from "../../../../../device/board/configuration/read-configuration.ts";
+import { incomingPrefix } from "../../../../../device/board/disk/data-folder.ts";
+import type { ClusterIdentity } from "../../../../../device/cluster-identity.ts";
+import { type BootRecord, bootFile } from "../../../../../device/storage/boot-record.ts";
+import { type IdentifiedLog, identifyLog } from "../../../../../device/storage/identify.ts";
+import { BenchFailure } from "../../../../base/bench.ts";
+import { configurationIn } from "../../deploy/address-book.ts";
 
 /** Which board a machine is, and of which cluster. */
 export type Installation = {

@@ -1,12 +1,12 @@
 /** Finds the named machines whose data must not take part in the cluster: it is unknown, another cluster's, outdated or a copy. */
 
-import { asideName } from "../../../../device/board/disk/data-folder.ts";
-import { isOfOtherCluster, settledIdOf } from "../../../../device/cluster-identity.ts";
-import { commandWith } from "../../../base/advice.ts";
-import { isInAgreement, leaderOf } from "../../cluster/agreement.ts";
-import { isSameAuthority } from "../../keys/authority-id.ts";
-import { boardOnDisk, dataPath, type Installation, noData } from "./installation.ts";
-import type { Machine } from "./machine.ts";
+import { asideName } from "../../../../../device/board/disk/data-folder.ts";
+import { isOfOtherCluster, settledIdOf } from "../../../../../device/cluster-identity.ts";
+import { commandWith } from "../../../../base/advice.ts";
+import { isInAgreement, leaderOf } from "../../../cluster/agreement.ts";
+import { isSameAuthority } from "../../../keys/authority-id.ts";
+import { boardOnDisk, dataPath, type Installation, noData } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 import type { Observed, ObservedCluster } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 

@@ -1,14 +1,14 @@
 import { rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
-import { parseBench } from "../../../../hardware/bench.ts";
-import { createTestShell } from "../../../base/shell.fixture.ts";
-import { type AuthorityId, authorityIn } from "../../keys/authority-id.ts";
-import { type Intent, recordPath } from "../cards/card-record.ts";
-import type { Machine } from "./machine.ts";
+import { parseBench } from "../../../../../hardware/bench.ts";
+import { createTestShell } from "../../../../base/shell.fixture.ts";
+import { type AuthorityId, authorityIn } from "../../../keys/authority-id.ts";
+import { type Intent, recordPath } from "../../cards/card-record.ts";
+import type { Machine } from "../machines/machine.ts";
+import { observeBootstrap, observeFolder } from "../observe.ts";
 import { blankMachine } from "./model-boards.fixture.ts";
 import { newBenchText } from "./new-bench.ts";
-import { observeBootstrap, observeFolder } from "./observe.ts";
 import { planAdoption } from "./plan.ts";
 
 const names = ["one", "two", "three"];

@@ -1,11 +1,11 @@
 /** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
 
-import { canGo } from "../../../../device/removal/index.ts";
-import { otherKeysCure, otherKeysText } from "../../../../device/replica/data-directory/obstacles.ts";
-import { benchCommand } from "../../../base/advice.ts";
-import { listed } from "../../../base/words.ts";
-import { clusterStateOf, partitionsText } from "../../cluster/redundancy.ts";
-import { servedProtocols } from "../../protocol-ports.ts";
+import { canGo } from "../../../../../device/removal/index.ts";
+import { otherKeysCure, otherKeysText } from "../../../../../device/replica/data-directory/obstacles.ts";
+import { benchCommand } from "../../../../base/advice.ts";
+import { listed } from "../../../../base/words.ts";
+import { clusterStateOf, partitionsText } from "../../../cluster/redundancy.ts";
+import { servedProtocols } from "../../../protocol-ports.ts";
 import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
 import { answers, type Bootstrap, isSilent, memberIdOf, membersOf, type ObservedCluster } from "./observed.ts";
 

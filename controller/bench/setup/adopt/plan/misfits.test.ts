@@ -1,5 +1,5 @@
 import { beforeEach, describe, expect, test } from "vitest";
-import { noData } from "./installation.ts";
+import { noData } from "../machines/installation.ts";
 import type { Pi } from "./model-boards.fixture.ts";
 import { type Folder, RackModel } from "./rack-model.fixture.ts";
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { parseBench } from "../../../../hardware/bench.ts";
+import { parseBench } from "../../../../../hardware/bench.ts";
 import { type BenchText, withAddress, withBoard, withoutBoard } from "./bench-edits.ts";
 
 const text = `# Room 12.

@@ -1,6 +1,6 @@
 /** Checks what is not named: a second cluster or a copy that runs, and silent boards that a restored cluster would stop. */
 
-import { listed } from "../../../base/words.ts";
+import { listed } from "../../../../base/words.ts";
 import type { Draft, Findings } from "./draft.ts";
 import { isSilent, membersOf } from "./observed.ts";
 

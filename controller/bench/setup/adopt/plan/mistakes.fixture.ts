@@ -2,9 +2,9 @@
 
 import { strict as assert } from "node:assert";
 import fc from "fast-check";
-import { UserError } from "../../../base/shell.ts";
-import { isSameAuthority } from "../../keys/authority-id.ts";
-import { noData } from "./installation.ts";
+import { UserError } from "../../../../base/shell.ts";
+import { isSameAuthority } from "../../../keys/authority-id.ts";
+import { noData } from "../machines/installation.ts";
 import type { Cluster, Pi, Write } from "./model-boards.fixture.ts";
 import { newBenchText } from "./new-bench.ts";
 import { FailedStep, type Folder, type RackModel } from "./rack-model.fixture.ts";

@@ -1,10 +1,10 @@
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { parseBench } from "../../../../hardware/bench.ts";
-import { temporaryFolder } from "../../../../test/folders.fixture.ts";
-import { createRunKeys } from "../../keys/key-folder.ts";
-import { boardCard } from "../cards/board-card.ts";
-import { parseSettings } from "./installation.ts";
+import { parseBench } from "../../../../../hardware/bench.ts";
+import { temporaryFolder } from "../../../../../test/folders.fixture.ts";
+import { createRunKeys } from "../../../keys/key-folder.ts";
+import { boardCard } from "../../cards/board-card.ts";
+import { parseSettings } from "../machines/installation.ts";
 import { blankMachine } from "./model-boards.fixture.ts";
 import { recoveredBenchText } from "./recovered-bench.ts";
 

@@ -1,10 +1,10 @@
 /** What an adoption does to the cluster's quota, which is the smallest of its members. */
 
-import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
-import { defaultsForHeap, usableHeapBytes } from "../../../../device/board/memory.ts";
-import { grouped } from "../../../base/words.ts";
+import type { BoardConfiguration } from "../../../../../device/board/configuration/configuration.ts";
+import { defaultsForHeap, usableHeapBytes } from "../../../../../device/board/memory.ts";
+import { grouped } from "../../../../base/words.ts";
+import type { Machine } from "../machines/machine.ts";
 import type { Draft, Findings } from "./draft.ts";
-import type { Machine } from "./machine.ts";
 
 /** Machines of one size differ a little in the memory that Linux gets. A quota has fallen below this part of the former one. */
 const samePart = 0.9;

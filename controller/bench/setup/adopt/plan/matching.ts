@@ -1,13 +1,13 @@
 /** Decides which board each machine is, and gives the bench's file their addresses. */
 
 import { isIP } from "node:net";
-import type { Board } from "../../../../hardware/bench.ts";
-import { rackCommand } from "../../../base/advice.ts";
-import { listed } from "../../../base/words.ts";
+import type { Board } from "../../../../../hardware/bench.ts";
+import { rackCommand } from "../../../../base/advice.ts";
+import { listed } from "../../../../base/words.ts";
+import { boardOnDisk } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 import { type BenchText, namesIn, withAddress, withBoard } from "./bench-edits.ts";
 import type { Draft } from "./draft.ts";
-import { boardOnDisk } from "./installation.ts";
-import type { Machine } from "./machine.ts";
 import { runsElsewhere } from "./misfits.ts";
 import { brokerAddress, freeName, ownNameOf } from "./new-bench.ts";
 import { answers, type Bootstrap, isSilent, membersOf, type Observed } from "./observed.ts";

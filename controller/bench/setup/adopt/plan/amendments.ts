@@ -3,12 +3,12 @@
  * file's boards, addresses and ports to the named machines, so it would otherwise cut off members and clients.
  */
 
-import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
-import { rackCommand } from "../../../base/advice.ts";
-import { isInAgreement } from "../../cluster/agreement.ts";
+import type { BoardConfiguration } from "../../../../../device/board/configuration/configuration.ts";
+import { rackCommand } from "../../../../base/advice.ts";
+import { isInAgreement } from "../../../cluster/agreement.ts";
+import { boardOnDisk } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 import { type BenchText, withAddress, withBoard, withProtocol } from "./bench-edits.ts";
-import { boardOnDisk } from "./installation.ts";
-import type { Machine } from "./machine.ts";
 import { membersOf, type Observed } from "./observed.ts";
 import { addressIn, brokersIn, protocolsIn } from "./recovered-bench.ts";
 

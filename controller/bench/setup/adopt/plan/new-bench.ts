@@ -2,8 +2,8 @@
 
 import { isIP, isIPv6 } from "node:net";
 import { stringify } from "yaml";
-import { defaultSecurePort } from "../../cluster/access.ts";
-import type { Machine } from "./machine.ts";
+import { defaultSecurePort } from "../../../cluster/access.ts";
+import type { Machine } from "../machines/machine.ts";
 
 /** The names of the bench's other parts and keys, and the words that experiments reserve. */
 const reserved = /^(router|controller|client|authority|inbox-\d+|leader|follower|minority|majority|all)$/;

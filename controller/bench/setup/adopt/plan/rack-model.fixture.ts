@@ -1,16 +1,16 @@
 /** For tests: an operator's folder and commands, which run on modelled boards without I/O. */
 
 import { strict as assert } from "node:assert";
-import { formatBoardConfiguration } from "../../../../device/board/configuration/format-configuration.ts";
-import { lineageOf } from "../../../../device/cluster-identity.ts";
-import { boardOf } from "../../../../device/transport/message-codec.ts";
-import { type Bench, parseBench } from "../../../../hardware/bench.ts";
-import { rackBrokers } from "../../cluster/access.ts";
-import { leaderOf } from "../../cluster/agreement.ts";
-import { type AuthorityId, isSameAuthority } from "../../keys/authority-id.ts";
-import { configurationOf } from "../cards/board-card.ts";
+import { formatBoardConfiguration } from "../../../../../device/board/configuration/format-configuration.ts";
+import { lineageOf } from "../../../../../device/cluster-identity.ts";
+import { boardOf } from "../../../../../device/transport/message-codec.ts";
+import { type Bench, parseBench } from "../../../../../hardware/bench.ts";
+import { rackBrokers } from "../../../cluster/access.ts";
+import { leaderOf } from "../../../cluster/agreement.ts";
+import { type AuthorityId, isSameAuthority } from "../../../keys/authority-id.ts";
+import { configurationOf } from "../../cards/board-card.ts";
+import { noData, parseSettings } from "../machines/installation.ts";
 import { withAmendedBench } from "./amendments.ts";
-import { noData, parseSettings } from "./installation.ts";
 import { blankMachine, type Cluster, lists, ModelBoards, type Pi } from "./model-boards.fixture.ts";
 import { newBenchText } from "./new-bench.ts";
 import { type Observed, type ObservedCluster, silentCluster } from "./observed.ts";

@@ -5,14 +5,14 @@
  * These boards do not check their data after an adoption, so a plan must be right without that.
  */
 
-import type { ClusterIdentity } from "../../../../device/cluster-identity.ts";
-import { TopicsMachine } from "../../../../device/machine/topics/index.ts";
-import { directoryRules } from "../../../../device/replica/data-directory/rules.ts";
-import type { BoardStatus } from "../../../../device/transport/envelope.ts";
-import { boardOf } from "../../../../device/transport/message-codec.ts";
-import { isSameAuthority } from "../../keys/authority-id.ts";
-import { noData } from "./installation.ts";
-import type { Machine } from "./machine.ts";
+import type { ClusterIdentity } from "../../../../../device/cluster-identity.ts";
+import { TopicsMachine } from "../../../../../device/machine/topics/index.ts";
+import { directoryRules } from "../../../../../device/replica/data-directory/rules.ts";
+import type { BoardStatus } from "../../../../../device/transport/envelope.ts";
+import { boardOf } from "../../../../../device/transport/message-codec.ts";
+import { isSameAuthority } from "../../../keys/authority-id.ts";
+import { noData } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 
 /** A machine whose state the model changes. `writes` are those on its disk. */
 export type Pi = { -readonly [Field in keyof Machine]: Machine[Field] } & { writes: readonly Write[] };

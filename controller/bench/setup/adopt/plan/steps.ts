@@ -1,13 +1,13 @@
 /** The steps of a plan, and the order in which boards restart. */
 
-import { type ClusterState, canGo, type RemovalPlan } from "../../../../device/removal/index.ts";
-import type { Bench } from "../../../../hardware/bench.ts";
-import { listed } from "../../../base/words.ts";
-import { rackBrokers } from "../../cluster/access.ts";
-import type { BoardStatuses } from "../../cluster/agreement.ts";
-import { withBoards, withoutBoards } from "../deploy/address-book.ts";
-import { inOrder } from "../deploy/order.ts";
-import type { Machine } from "./machine.ts";
+import { type ClusterState, canGo, type RemovalPlan } from "../../../../../device/removal/index.ts";
+import type { Bench } from "../../../../../hardware/bench.ts";
+import { listed } from "../../../../base/words.ts";
+import { rackBrokers } from "../../../cluster/access.ts";
+import type { BoardStatuses } from "../../../cluster/agreement.ts";
+import { withBoards, withoutBoards } from "../../deploy/address-book.ts";
+import { inOrder } from "../../deploy/order.ts";
+import type { Machine } from "../machines/machine.ts";
 
 /** What `adrift adopt` will do. */
 export type Plan<M extends Machine = Machine> = {

@@ -1,7 +1,7 @@
 /** The part of a plan that `--new-keys` adds. */
 
-import { listed } from "../../../base/words.ts";
-import { isSameAuthority } from "../../keys/authority-id.ts";
+import { listed } from "../../../../base/words.ts";
+import { isSameAuthority } from "../../../keys/authority-id.ts";
 import type { Matches } from "./matching.ts";
 import { answers, isSilent, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";

@@ -1,13 +1,13 @@
 /** Compares each board's present settings and version with those that a plan gives it. */
 
 import { isDeepStrictEqual } from "node:util";
-import type { BoardConfiguration } from "../../../../device/board/configuration/configuration.ts";
-import { enabledPorts } from "../../../../device/board/configuration/enabled-ports.ts";
-import type { Bench } from "../../../../hardware/bench.ts";
-import { listed } from "../../../base/words.ts";
-import { rackBrokers } from "../../cluster/access.ts";
-import { configurationOf } from "../cards/board-card.ts";
-import { configurationIn } from "../deploy/address-book.ts";
+import type { BoardConfiguration } from "../../../../../device/board/configuration/configuration.ts";
+import { enabledPorts } from "../../../../../device/board/configuration/enabled-ports.ts";
+import type { Bench } from "../../../../../hardware/bench.ts";
+import { listed } from "../../../../base/words.ts";
+import { rackBrokers } from "../../../cluster/access.ts";
+import { configurationOf } from "../../cards/board-card.ts";
+import { configurationIn } from "../../deploy/address-book.ts";
 import type { Draft } from "./draft.ts";
 import type { Observed } from "./observed.ts";
 import { quotaText } from "./quota.ts";

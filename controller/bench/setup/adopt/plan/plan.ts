@@ -8,15 +8,15 @@
  * whose cluster is another one, or unknown. All that the user gives up is in `losses`.
  */
 
-import { type ClusterState, canGo } from "../../../../device/removal/index.ts";
-import { rackCommand } from "../../../base/advice.ts";
-import { listed } from "../../../base/words.ts";
-import { clusterStateOf } from "../../cluster/redundancy.ts";
-import { replicationIn } from "../../cluster/replication.ts";
+import { type ClusterState, canGo } from "../../../../../device/removal/index.ts";
+import { rackCommand } from "../../../../base/advice.ts";
+import { listed } from "../../../../base/words.ts";
+import { clusterStateOf } from "../../../cluster/redundancy.ts";
+import { replicationIn } from "../../../cluster/replication.ts";
+import type { Machine } from "../machines/machine.ts";
 import { closedPorts, downgrades, listChanges } from "./changes.ts";
 import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
 import { planNewKeys } from "./key-plan.ts";
-import type { Machine } from "./machine.ts";
 import { benchWith, matchBoards, unmeantReplacements } from "./matching.ts";
 import { type SetAside, settleMisfits } from "./misfits.ts";
 import { type Bootstrap, memberIdOf, membersOf, type Observed } from "./observed.ts";

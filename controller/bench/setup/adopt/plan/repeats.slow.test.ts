@@ -2,7 +2,7 @@
 
 import fc from "fast-check";
 import { expect, inject, test } from "vitest";
-import { parseBench } from "../../../../hardware/bench.ts";
+import { parseBench } from "../../../../../hardware/bench.ts";
 import type { Pi } from "./model-boards.fixture.ts";
 import { RackModel } from "./rack-model.fixture.ts";
 import type { Plan } from "./steps.ts";

@@ -1,7 +1,7 @@
 /** A plan in the making: the machines are matched, and the bench is edited. */
 
-import type { Bench } from "../../../../hardware/bench.ts";
-import type { Machine } from "./machine.ts";
+import type { Bench } from "../../../../../hardware/bench.ts";
+import type { Machine } from "../machines/machine.ts";
 import type { Observed } from "./observed.ts";
 import type { Adoption } from "./steps.ts";
 

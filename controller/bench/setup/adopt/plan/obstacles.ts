@@ -1,12 +1,12 @@
 /** What keeps a machine from being adopted. */
 
-import { printable } from "../../../../device/printable.ts";
-import type { Bench, Board } from "../../../../hardware/bench.ts";
-import { UserError } from "../../../base/shell.ts";
-import { defaultSecurePort, splitAddress } from "../../cluster/access.ts";
-import { servedProtocols } from "../../protocol-ports.ts";
-import { dataPath } from "./installation.ts";
-import type { Machine } from "./machine.ts";
+import { printable } from "../../../../../device/printable.ts";
+import type { Bench, Board } from "../../../../../hardware/bench.ts";
+import { UserError } from "../../../../base/shell.ts";
+import { defaultSecurePort, splitAddress } from "../../../cluster/access.ts";
+import { servedProtocols } from "../../../protocol-ports.ts";
+import { dataPath } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 
 /** For a board's files, and for those with Node, packed and unpacked. */
 const neededMegabytes = { withoutNode: 20, withNode: 250 };

@@ -3,15 +3,15 @@
  * last, so that a repeat still finds what is left to do.
  */
 
-import { rackCommand } from "../../../base/advice.ts";
-import { listed } from "../../../base/words.ts";
-import { clusterStateOf, withSharedBrokers } from "../../cluster/redundancy.ts";
-import { planMemberRemoval } from "../members/change.ts";
-import { type FullSurvey, inboxOf, membersIn, votersText } from "../members/plan.ts";
+import { rackCommand } from "../../../../base/advice.ts";
+import { listed } from "../../../../base/words.ts";
+import { clusterStateOf, withSharedBrokers } from "../../../cluster/redundancy.ts";
+import { planMemberRemoval } from "../../members/change.ts";
+import { type FullSurvey, inboxOf, membersIn, votersText } from "../../members/plan.ts";
+import { boardOnDisk } from "../machines/installation.ts";
+import type { Machine } from "../machines/machine.ts";
 import { type BenchText, withoutBoard } from "./bench-edits.ts";
 import { listChanges } from "./changes.ts";
-import { boardOnDisk } from "./installation.ts";
-import type { Machine } from "./machine.ts";
 import { misfitOf } from "./misfits.ts";
 import { memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
