@@ -128,7 +128,8 @@ function respond(rack: RackModel, command: () => Plan<Pi>, off: readonly Pi[] = 
     const kept = after.get(cluster)?.writes;
     assert(kept, `The cluster ${cluster.founding.id} had a quorum, and has stopped.`);
     for (const write of writes.filter((each) => !kept.includes(each) && !drained.includes(each))) {
-      const naming = new RegExp(`topic ${write.board} |former data of .*\\b${write.board}\\b.* cannot be listed`);
+      const unlisted = `(former data|card) of .*\\b${write.board}\\b.* (cannot be listed|no other board has)`;
+      const naming = new RegExp(`topic ${write.board} |${unlisted}`);
       assert(write.board !== null && naming.test(losses), `The write ${JSON.stringify(write)} is lost.`);
     }
   }

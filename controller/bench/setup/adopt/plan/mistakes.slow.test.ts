@@ -10,6 +10,16 @@ test("after any mistakes, an adoption stops no cluster that has a quorum, and lo
   );
 });
 
+test("given a copy of a card whose original is off, then the plan names the records that the copy may lack", () => {
+  const rack = new RackModel();
+  play(rack, [3, [{ mistake: "copyCard", pick: 0, variant: false, command: "none", options: [] }]]);
+  const [original, , , copy] = rack.pis;
+  rack.switchOff(original);
+  expect(rack.plan([copy]).losses).toEqual([
+    "If the card of pi-1 is a copy, start the original instead. A copy lacks the later records of topic pi-1 (partition 0).",
+  ]);
+});
+
 test("given a plan that cannot read the identity of a board that has only run alone, then that property fails", () => {
   class BlindRack extends RackModel {
     override observe(machines) {

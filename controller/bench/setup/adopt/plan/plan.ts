@@ -22,7 +22,15 @@ import { type SetAside, settleMisfits } from "./misfits.ts";
 import { type Bootstrap, memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { dataObstacles, refuse, systemObstacles } from "./obstacles.ts";
 import { checkQuota } from "./quota.ts";
-import { absentBoards, addressNotes, lostRecords, otherKeysAdvice, sharedHostNames, whyNoVotes } from "./remarks.ts";
+import {
+  absentBoards,
+  addressNotes,
+  lostRecords,
+  otherKeysAdvice,
+  risksOfCopies,
+  sharedHostNames,
+  whyNoVotes,
+} from "./remarks.ts";
 import { checkRivals } from "./rivals.ts";
 import {
   type Adoption,
@@ -93,6 +101,7 @@ export function planAdoption<M extends Machine>(
       ...rivals.losses,
       ...[...asides.values()].flatMap((loss) => loss ?? []),
       ...lostRecords(draft),
+      ...risksOfCopies(draft),
       ...(keys?.losses ?? []),
     ],
     notes: [...file.amendments, ...addressNotes(draft), ...sharedHostNames(draft), ...restartNotes(restarts)],

@@ -1,6 +1,6 @@
 /** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
 
-import { canGo } from "../../../../../device/removal/index.ts";
+import { canGo, type Removal } from "../../../../../device/removal/index.ts";
 import { otherKeysCure, otherKeysText } from "../../../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand } from "../../../../base/advice.ts";
 import { listed } from "../../../../base/words.ts";
@@ -13,20 +13,42 @@ import { answers, type Bootstrap, isSilent, memberIdOf, membersOf, type Observed
 export function lostRecords(draft: Draft): readonly string[] {
   const replaced = replacedBoards(draft);
   if (replaced.length === 0) return [];
-  const { survey } = draft.observed.cluster;
   const loss = `Records are lost with the former data of ${listed(replaced)}`;
   const cure = "Those partitions start again empty. If the former card still works, put it back instead.";
-  if (survey === null) {
-    if (servedProtocols(draft.bench).every(({ name }) => name !== "kafka")) return [];
+  const partitions = partitionsOnlyOn(replaced, draft);
+  if (partitions === null) {
     const list = "No board leads, so they cannot be listed. To see them, first adopt only the boards that have data.";
     return [`${loss}, in all partitions without another replica. ${cure} ${list}`];
   }
-  const cluster = clusterStateOf(survey.statuses, survey.topics);
-  const returning = draft.adoptions.filter(({ role }) => role === "continues").map(({ board }) => board);
-  const { onlyCopies } = canGo({ ...cluster, up: [...cluster.up, ...returning] }, replaced);
-  return onlyCopies.length === 0
+  return partitions.length === 0
     ? []
-    : [`${loss}: no running member has all of ${partitionsText(onlyCopies)}. ${cure}`];
+    : [`${loss}: no running member has all of ${partitionsText(partitions)}. ${cure}`];
+}
+
+/** While the original is off, nothing tells an earlier copy of a card from a board that has moved. */
+export function risksOfCopies(draft: Draft): readonly string[] {
+  const returning = returningBoards(draft);
+  const moved = movedBoards(draft).flatMap(({ board }) => (returning.includes(board) ? [board] : []));
+  const warning = (boards: readonly string[], loss: string): string =>
+    `If the card of ${boards.join(" or ")} is a copy, start the original instead. A copy lacks ${loss}.`;
+  if (moved.length === 0) return [];
+  if (partitionsOnlyOn(moved, draft) === null) return [warning(moved, "the later records that no other board has")];
+  return moved.flatMap((board) => {
+    const partitions = partitionsOnlyOn([board], draft) ?? [];
+    return partitions.length === 0 ? [] : [warning([board], `the later records of ${partitionsText(partitions)}`)];
+  });
+}
+
+/** The partitions that no other running or returning board has; `null` if there may be some, but no leader lists them. */
+function partitionsOnlyOn(boards: readonly string[], draft: Draft): Removal["onlyCopies"] | null {
+  const { survey } = draft.observed.cluster;
+  if (survey === null) return servedProtocols(draft.bench).some(({ name }) => name === "kafka") ? null : [];
+  const cluster = clusterStateOf(survey.statuses, survey.topics);
+  return canGo({ ...cluster, up: [...cluster.up, ...returningBoards(draft)] }, boards).onlyCopies;
+}
+
+function returningBoards({ adoptions }: Draft): readonly string[] {
+  return adoptions.filter(({ role }) => role === "continues").map(({ board }) => board);
 }
 
 /** A sentence for each changed address. */
