@@ -112,21 +112,19 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
   if (program.kind === "file") return runFile(plan, program, watcher, tools);
   const isServer = plan.settings.workload.http !== undefined;
   const command = { ...program.command, ...(isServer && { isServer, hasWallClock: true as const }) };
-  const real = (why: string) => runInRealTime(plan, program.command, why, watcher, tools);
-  if (plan.isReal) return real("--real was given");
+  const real = (why: OutsideWorld) => runInRealTime(plan, program.command, why, watcher, tools);
+  if (plan.isReal) return real(new OutsideWorld("--real was given"));
   try {
     if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
-      return await real(withoutTurns[isServer ? "server" : "node"]);
+      return await real(new OutsideWorld(withoutTurns[isServer ? "server" : "node"]));
     }
     return await runHere(plan, { kind: "command", command, keepsTurns: true }, null, watcher, tools);
   } catch (error) {
-    if (error instanceof NodeFailure) {
-      const failure = { message: error.message, lastErrors: error.lastErrors };
-      return withoutRecords(plan.demands, plan.firstSeed, { failure });
-    }
+    if (error instanceof NodeFailure)
+      return withoutRecords(plan.demands, plan.firstSeed, { failure: error.toProgramFailure() });
     if (!(error instanceof OutsideWorld)) throw error;
     watcher.onRealTime?.(error.message);
-    return real(error.message);
+    return real(error);
   }
 }
 
@@ -134,16 +132,16 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
 async function runInRealTime(
   plan: TestPlan,
   command: ProgramCommand,
-  why: string,
+  why: OutsideWorld,
   watcher: TestWatcher,
   tools: RunTools,
 ): Promise<ReportedRun> {
   const nodes = plan.settings.bench.boards.map(({ name }) => name);
   const run = (program: Pick<CommandProgram, "command" | "bypass" | "addresses">) =>
-    runHere(plan, { ...program, kind: "command", keepsTurns: false }, why, watcher, tools);
+    runHere(plan, { ...program, kind: "command", keepsTurns: false }, why.message, watcher, tools);
   if (plan.settings.workload.http !== undefined)
     return withAdapter(command, nodes, tools.cleanup, (adapter) => run({ command: adapter, bypass: "connections" }));
-  const bypass = why.includes("uses the network") ? "sockets" : undefined;
+  const bypass = why.usesNetwork ? "sockets" : undefined;
   return run({ command, bypass, addresses: await localAddresses(nodes) });
 }
 

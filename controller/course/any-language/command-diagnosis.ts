@@ -33,7 +33,7 @@ export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: T
     const advised = result.hasThreads === true ? withReportNote(explained) : explained;
     return { ...advised, ...printsOf(steps, transcript.droppedPrints) };
   }
-  const { problem, facts, place, printed } = readStop(stop.node, result.failure.message, stop.printed, paths);
+  const { problem, facts, place, printed } = readStop(stop.node, result.failure, stop.printed, paths);
   const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
   return {
     ...withCauses(
@@ -46,15 +46,11 @@ export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: T
 }
 
 /** Explains a first node that did not get through its start. It is a `Mistake` unless the learner's code is known to have run. */
-export function diagnoseStart(
-  { message, lastErrors }: ProgramFailure,
-  again: StageCase,
-  paths: LabPaths,
-): Diagnosis | Mistake {
+export function diagnoseStart(failure: ProgramFailure, again: StageCase, paths: LabPaths): Diagnosis | Mistake {
   const node = "n0";
-  const { problem, facts, place, printed } = readStop(node, message, lastErrors, paths);
-  const hasRun =
-    place === null ? message.includes("does not finish") : !/(?:Syntax|Indentation|Tab)Error/.test(problem);
+  const { message, lastErrors, ending } = failure;
+  const { problem, facts, place, printed } = readStop(node, failure, lastErrors, paths);
+  const hasRun = place === null ? ending?.kind === "endless" : !/(?:Syntax|Indentation|Tab)Error/.test(problem);
   if (!hasRun)
     return { problem: message, place, ...(lastErrors.length > 0 && { output: withRelativePaths(lastErrors, paths) }) };
   return {
@@ -70,10 +66,15 @@ export function diagnoseStart(
   };
 }
 
-function readStop(node: string, message: string, errorLines: readonly string[], paths: LabPaths): Stop {
+function readStop(
+  node: string,
+  { message, summary = message, ending }: ProgramFailure,
+  errorLines: readonly string[],
+  paths: LabPaths,
+): Stop {
   const lines = withRelativePaths(errorLines, paths);
-  const traceback = message.startsWith(`${node} ended by itself`) ? readTraceback(lines, paths.path) : null;
-  if (traceback === null) return { problem: message.replace(/ Its last output.*/, ""), place: null, printed: lines };
+  const traceback = ending?.kind === "exited" ? readTraceback(lines, paths.path) : null;
+  if (traceback === null) return { problem: summary, place: null, printed: lines };
   const [place = null, ...callers] = new Set(traceback.places);
   const calls = callers.length === 0 ? "" : ` (called from ${callers.slice(0, callersMax).join(", from ")})`;
   const thrown = withNullCommandHint(`${shortened(traceback.error, lineLengthMax)}${calls}`, lines.join("\n"));

@@ -19,6 +19,8 @@ export const fullDisk = `The disk of ${tmpdir()} is full. Free some space, or se
 const noSpace = /ENOSPC|EDQUOT|no space left on device|disk quota exceeded/i;
 /** File systems reject writes shortly before their last block is used. */
 const freeBytesMin = 64 << 10;
+/** That of a shell whose command has got `SIGKILL`. */
+const killedStatus = 137;
 
 /** How shells, `env` and `make` name a program that they cannot start. */
 const launchErrors = [
@@ -52,11 +54,12 @@ export function isDiskFull(folder: string): boolean {
 }
 
 /** Why this machine ended the program that `name` starts in `folder`; `null` if nothing points to the machine. */
-export function machineFaultIn({ message, lastErrors }: ProgramFailure, name: string, folder: string): string | null {
-  if (/^\S+ could not be started/.test(message))
-    return (message.includes("ENOENT") && whyUnavailable(name, folder)) || message;
-  if (!/^\S+ ended by itself/.test(message)) return null;
-  if (/SIGKILL|status 137/.test(message)) return "The program was killed from outside. Is this machine out of memory?";
+export function machineFaultIn(failure: ProgramFailure, name: string, folder: string): string | null {
+  const { message, lastErrors, ending } = failure;
+  if (ending?.kind === "unstarted") return (ending.code === "ENOENT" && whyUnavailable(name, folder)) || message;
+  if (ending?.kind !== "exited") return null;
+  if (ending.signal === "SIGKILL" || ending.status === killedStatus)
+    return "The program was killed from outside. Is this machine out of memory?";
   return lastErrors.map((line) => faultInLine(line, folder)).find((cause) => cause !== null) ?? null;
 }
 

@@ -244,7 +244,7 @@ class BoardRun {
       remarks: log.remarks,
       recovery,
       logLines: this.#records.logLines,
-      failure: error instanceof NodeFailure ? { message: error.message, lastErrors: error.lastErrors } : null,
+      failure: error instanceof NodeFailure ? error.toProgramFailure() : null,
       ...(error instanceof UserError && { benchFailure: error.message }),
       interrupted,
       lagUs: stalls.reduce((most, { lostUs }) => Math.max(most, lostUs), this.#lagUs),

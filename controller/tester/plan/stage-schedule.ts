@@ -16,7 +16,7 @@ export type StageCase = {
 export type StageRecord = {
   readonly stageCase: StageCase;
   /** The steps, the leaders and the answers, in the order of time. */
-  readonly moments: readonly { readonly atUs: number; readonly text: string }[];
+  readonly moments: readonly { readonly atUs: number; readonly text: string; readonly isRequest?: true }[];
   /** The progress that the nodes did not make, which ended the run. */
   readonly stall: RaftViolation | null;
 };

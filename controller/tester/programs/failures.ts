@@ -2,18 +2,40 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
+import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { excerpt } from "./process/line-break.ts";
+
+/** How a process has ended without being asked to, or has failed to. `code` is that of the system call, such as `ENOENT`. */
+export type Ending =
+  | { readonly kind: "unstarted"; readonly code: string | undefined }
+  | { readonly kind: "exited"; readonly status: number | null; readonly signal: NodeJS.Signals | null }
+  | { readonly kind: "endless" };
+
+/** What code may want to know about a failure. It is neither stored nor printed, so a run on boards has none. */
+export type FailureFacts = {
+  readonly ending?: Ending;
+  /** The message without its last sentences, for a report that shows more than they tell. */
+  readonly summary?: string;
+};
 
 /** An error of a learner's program, which ends the run. The message states what happened, where, and what to try. */
 export class NodeFailure extends Error {
   override readonly name = "NodeFailure";
   /** The last lines that the program wrote to standard error, or where it threw an error. Its process adds them. */
   lastErrors: readonly string[];
+  /** Private, since a run's events hold the public fields. */
+  readonly #facts: FailureFacts;
 
-  constructor(message: string, lastErrors: readonly string[] = []) {
+  constructor(message: string, lastErrors: readonly string[] = [], facts: FailureFacts = {}) {
     super(message);
     this.lastErrors = lastErrors;
+    this.#facts = facts;
+  }
+
+  /** The failure as plain data. */
+  toProgramFailure(): ProgramFailure {
+    return { message: this.message, lastErrors: this.lastErrors, ...this.#facts };
   }
 }
 
@@ -26,9 +48,8 @@ export class EndlessTurn extends Runaway {
   constructor({ node, message, isFirst }: BegunTurn, sign: string) {
     const input = message?.src === "bench" ? "an event of a socket" : `the message ${excerpt(stringifyExact(message))}`;
     const cause = message === null ? "a timer" : input;
-    super(
-      `${node} does not finish ${isFirst ? "its start" : `its work on ${cause}`}: ${sign}. Is there an endless loop?`,
-    );
+    const work = isFirst ? "its start" : `its work on ${cause}`;
+    super(`${node} does not finish ${work}: ${sign}. Is there an endless loop?`, [], { ending: { kind: "endless" } });
   }
 }
 
@@ -52,10 +73,22 @@ export function unknownReceiver(by: string, message: Message, nodes: readonly st
 /** Thrown if a program cannot keep virtual time. The message is the reason, as part of a sentence. */
 export class OutsideWorld extends Error {
   override readonly name = "OutsideWorld";
+  /** Whether the reason is a socket. In real time, no partition reaches it. */
+  readonly usesNetwork: boolean;
+
+  constructor(reason: string, usesNetwork = false) {
+    super(reason);
+    this.usesNetwork = usesNetwork;
+  }
+}
+
+/** The program's request for real time in a line for the bench; `null` if there is none. */
+export function obstacleIn({ obstacle, usesNetwork }: UncheckedLine): OutsideWorld | null {
+  return typeof obstacle === "string" ? new OutsideWorld(obstacle, usesNetwork === true) : null;
 }
 
 /** An error of a learner's program, which ended the run: what happened, where, and what to try. */
-export type ProgramFailure = {
+export type ProgramFailure = FailureFacts & {
   readonly message: string;
   /** The last lines that the program wrote to standard error, or where it threw an error. */
   readonly lastErrors: readonly string[];

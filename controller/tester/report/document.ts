@@ -18,7 +18,7 @@ export function testDocument(reported: ReportedRun) {
       calls,
       diagram,
     })),
-    failure: result.failure,
+    failure: result.failure && { message: result.failure.message, lastErrors: result.failure.lastErrors },
     explanation: testExplanationOf(reported),
     advice: judged.advice,
     story: judged.story,

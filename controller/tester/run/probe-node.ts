@@ -3,12 +3,13 @@
 import { join } from "node:path";
 import { isReport } from "../../../device/node/raft-reports.ts";
 import { messagesPerTurnMax } from "../../../device/node/turns.ts";
+import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import { count } from "../../base/words.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { namedAddresses } from "../programs/addresses.ts";
 import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld, Runaway } from "../programs/failures.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, obstacleIn, Runaway } from "../programs/failures.ts";
 import { initiator } from "../programs/process/host.ts";
 import { parseMessage } from "../programs/process/parse-message.ts";
 import { Supervisor } from "../programs/process/supervisor.ts";
@@ -95,8 +96,10 @@ async function probe(
         hasAnswered ||= dest === initiator;
         if (dest === initiator && body["turns"] === true) hasAccepted = true;
         if (dest === "bench" && !isReport(message) && body.type !== "save" && body.type !== "caveat") hasTurns = true;
-        if (typeof body["obstacle"] === "string") reject(new OutsideWorld(body["obstacle"]));
-        if (body.type === "turn") onTurn(body["wake"]);
+        const notice = body as UncheckedLine;
+        const obstacle = obstacleIn(notice);
+        if (obstacle !== null) reject(obstacle);
+        if (notice.type === "turn") onTurn(notice.wake);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
       started.process = new Supervisor(node, probed, log, cleanup, { onLine, onFailure });

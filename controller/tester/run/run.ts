@@ -222,7 +222,7 @@ export class Run {
       diskStops: disks.stops,
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
-      failure: failure && { message: failure.message, lastErrors: failure.lastErrors },
+      failure: failure?.toProgramFailure() ?? null,
       interrupted: false,
       lagUs: 0,
       ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),

@@ -267,7 +267,7 @@ export class StageDirector implements Director {
         for (const node of nodes) sessions.deliverStale(node);
         return yield* pause(scene.world, this.#slackUs);
       case "tail":
-        this.#story.note(`A client sends ${listed(nodes)} ${bulkRequests.tail} writes, and gives each up.`);
+        this.#story.noteRequest(`A client sends ${listed(nodes)} ${bulkRequests.tail} writes, and gives each up.`);
         for (const node of nodes) yield* sessions.abandon(node, bulkRequests.tail);
         return;
       case "fill":
@@ -293,7 +293,7 @@ export class StageDirector implements Director {
     if (leader === undefined) return;
     const own = this.#scene.view.of(leader);
     const before = own.snapshotIndex;
-    const moment = this.#story.note(`A client sends ${leader} requests.`);
+    const moment = this.#story.noteRequest(`A client sends ${leader} requests.`);
     for (let sent = 0; sent <= uncompactedMax && own.snapshotIndex === before; sent += 1)
       if (!(yield* this.#sessions.count(1))) return;
     if (own.snapshotIndex !== before)

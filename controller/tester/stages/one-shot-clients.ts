@@ -110,7 +110,7 @@ export class OneShotClients {
     // These requests make logs long, and each entry may take a follower one heartbeat to refuse and one to receive.
     if (patienceUs === endlessPatienceUs) this.#scene.extraTimeouts += 1;
     const request = `"${requestText(body)}"`;
-    const moment = isNoted ? story.note(`A client sends ${node} ${request}.`) : null;
+    const moment = isNoted ? story.noteRequest(`A client sends ${node} ${request}.`) : null;
     const timeoutUs = Math.max(patienceUsMin, patienceUs, 2 * slackUs, 2 * this.#scene.view.timeoutUs);
     clients.ask({ client: load.newClient(), node, body, timeoutUs }, false, (call) => {
       asked.call = call;

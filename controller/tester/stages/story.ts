@@ -4,7 +4,7 @@ import type { NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { stepOf } from "../verdict/raft-story.ts";
 
 /** A sentence of the story. A step may rewrite its own, to add the result. */
-export type StoryMoment = { readonly atUs: number; text: string };
+export type StoryMoment = { readonly atUs: number; text: string; readonly isRequest?: true };
 
 /** The story of one run. */
 export class StageStory {
@@ -20,6 +20,11 @@ export class StageStory {
     const moment = { atUs: this.#world.nowUs, text };
     this.moments.push(moment);
     return moment;
+  }
+
+  /** Notes what a client does. */
+  noteRequest(text: string): StoryMoment {
+    return Object.assign(this.note(text), { isRequest: true } as const);
   }
 
   /**

@@ -9,7 +9,8 @@ test("given a node that refuses many requests alike, then the story has the firs
     refused("n1", 12),
     refused("n1", 13),
   ];
-  expect(foldRequests(texts.map((text, atUs) => ({ atUs, text }))).map(({ text }) => text)).toEqual([
+  const steps = texts.map((text, atUs) => ({ atUs, text, isRequest: atUs > 0 }));
+  expect(foldRequests(steps).map(({ text }) => text)).toEqual([
     "n0 leads term 1.",
     refused("n0", 8),
     "The same happens to the next 3 requests.",

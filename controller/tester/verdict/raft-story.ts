@@ -9,7 +9,12 @@ import { type Call, endOf } from "../../check/workloads/calls.ts";
 import type { RecordedRun } from "../run/result.ts";
 
 /** Something that happened, since the start of the nodes. `report` is the one that the step describes. */
-export type StoryStep = { readonly atUs: number; readonly text: string; readonly report?: RaftReport };
+export type StoryStep = {
+  readonly atUs: number;
+  readonly text: string;
+  readonly report?: RaftReport;
+  readonly isRequest?: true;
+};
 
 /**
  * A longer story keeps this many of its first steps and of its last ones. A stage's schedule has only the steps that its failure
@@ -32,8 +37,7 @@ export function raftStory(
     atUs: call.invokedAtUs,
     text: `A client sends ${call.node} "${commandText({ body: call.request })}", and gets ${answerText(call)}.`,
   }));
-  const isAsked = ({ atUs, text }: StoryStep) =>
-    text.startsWith("A client") && asked.some((each) => each.atUs === atUs);
+  const isAsked = ({ atUs, isRequest }: StoryStep) => isRequest && asked.some((each) => each.atUs === atUs);
   const before = foldRequests(background.filter((step) => step.atUs <= endUs && !isTold(step) && !isAsked(step)));
   const faultsUs = new Set(result.stage && result.faults.flatMap(({ fromUs, toUs }) => [fromUs, toUs]));
   const isWhole = result.stage !== undefined && before.length <= kept.wholeStage;
@@ -65,7 +69,7 @@ export function foldRequests(steps: readonly StoryStep[]): readonly StoryStep[] 
   const runs: StoryStep[][] = [];
   for (const step of steps) {
     const run = runs.at(-1);
-    if (step.text.startsWith("A client") && run?.[0] !== undefined && kindOf(run[0]) === kindOf(step)) run.push(step);
+    if (step.isRequest && run?.[0] !== undefined && kindOf(run[0]) === kindOf(step)) run.push(step);
     else runs.push([step]);
   }
   return runs.flatMap((run) => {

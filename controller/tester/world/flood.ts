@@ -118,10 +118,12 @@ class RateLimit {
     this.#window.count += 1;
     if (this.#window.count <= this.#max) return;
     const facts = `${this.#excess} The last is ${excerpt(stringifyExact(message))}.`;
-    if (nowUs >= this.amplifiedUntilUs) throw new Flood(`${facts} ${this.#advice}`);
+    if (nowUs >= this.amplifiedUntilUs) throw new Flood(`${facts} ${this.#advice}`, [], { summary: this.#excess });
     throw new AmplifiedFlood(
       `${facts} Noise had duplicated messages, which can multiply even a correct exchange at each step. ` +
         "Let the nodes ignore repeated answers, or test without noise.",
+      [],
+      { summary: this.#excess },
     );
   }
 }

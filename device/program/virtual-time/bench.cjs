@@ -77,6 +77,16 @@ function requestRealTime(activity) {
 }
 
 /**
+ * The same, for a socket that is not simulated.
+ *
+ * @param {string} [how] Continues "the program uses the network".
+ */
+function requestRealNetwork(how) {
+  const obstacle = `the program uses the network${how === undefined ? "" : ` ${how}`}`;
+  send({ type: "turns", obstacle, usesNetwork: true });
+}
+
+/**
  * Waits for the next turn. Ends the process if the bench has ended.
  *
  * @returns {{ atMs: number, line: string | null, isRequest: boolean, socketEvents: readonly SocketEvent[] }} The line
@@ -164,6 +174,7 @@ module.exports = {
   outputSize,
   post,
   receive,
+  requestRealNetwork,
   requestRealTime,
   send,
   startSkewMs,

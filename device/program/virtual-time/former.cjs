@@ -326,10 +326,10 @@ function runTimers(then) {
 
 /** Resources that do not hold up a turn. The turn waits for others, such as file I/O, which take no virtual time. */
 const idle = new Set(["PipeWrap", "TTYWrap", "Immediate", "Timeout", "FSEventWrap", "Worker", "MessagePort"]);
-/** @type {[RegExp, string][]} */
+/** @type {[RegExp, { obstacle: string, usesNetwork?: true }][]} */
 const outside = [
-  [/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "the program uses the network"],
-  [/ProcessWrap/, "the program starts other processes"],
+  [/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, { obstacle: "the program uses the network", usesNetwork: true }],
+  [/ProcessWrap/, { obstacle: "the program starts other processes" }],
 ];
 /** Processor time, and 1 ms for each wait. The clock would also count the time that a busy machine withholds. */
 const turnMsMax = 5_000;
@@ -338,8 +338,8 @@ const turnMsMax = 5_000;
 function endTurn(spent, quietRounds = 0) {
   real.setImmediate(() => {
     const busy = process.getActiveResourcesInfo().filter((name) => !idle.has(name));
-    const obstacle = outside.find(([names]) => busy.some((name) => names.test(name)))?.[1];
-    if (obstacle !== undefined) return toBench({ type: "turns", obstacle });
+    const request = outside.find(([names]) => busy.some((name) => names.test(name)))?.[1];
+    if (request !== undefined) return toBench({ type: "turns", ...request });
     const isQuiet = busy.length === 0 && immediates === 0;
     const { user, system } = process.cpuUsage(spent.usage);
     if (!isQuiet && spent.waits + (user + system) / 1_000 > turnMsMax) {

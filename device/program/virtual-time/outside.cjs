@@ -5,15 +5,15 @@ const { AsyncResource, asyncWrapProviders, createHook } = require("node:async_ho
 const { readFileSync } = require("node:fs");
 const { basename } = require("node:path");
 const threads = require("node:worker_threads");
-const { requestRealTime, send } = require("./bench.cjs");
+const { requestRealNetwork, requestRealTime, send } = require("./bench.cjs");
 const { intercept, isCalledByLoader } = require("./intercept.cjs");
 
 const realNowMs = performance.now.bind(performance);
 
-/** @type {[RegExp, string][]} */
-const activitiesByResource = [
-  [/ProcessWrap/, "starts other processes"],
-  [/FSEventWrap|StatWatcher/, "watches files"],
+/** @type {[RegExp, () => void][]} */
+const requestsByResource = [
+  [/ProcessWrap/, () => requestRealTime("starts other processes")],
+  [/FSEventWrap|StatWatcher/, () => requestRealTime("watches files")],
 ];
 
 /** Node's own types of asynchronous resources, and one with which napi-rs only frees memory. */
@@ -40,7 +40,7 @@ function watchOutside(hasNetwork) {
   /** @type {{ prototype: { unref(): unknown } }[]} */
   const resources = [require("node:child_process").ChildProcess];
   if (!hasNetwork) {
-    activitiesByResource.unshift([/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, "uses the network"]);
+    requestsByResource.unshift([/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, requestRealNetwork]);
     resources.push(require("node:dgram").Socket, require("node:net").Server, require("node:net").Socket);
   }
   threads.Worker = new Proxy(threads.Worker, {
@@ -80,7 +80,7 @@ function watchOutside(hasNetwork) {
 /** Asks for real time if the program has a real socket, a child process or a file watcher. */
 function checkResources() {
   const resources = process.getActiveResourcesInfo().join();
-  for (const [names, activity] of activitiesByResource) if (names.test(resources)) requestRealTime(activity);
+  for (const [names, request] of requestsByResource) if (names.test(resources)) request();
 }
 
 /**

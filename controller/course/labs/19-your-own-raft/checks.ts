@@ -84,7 +84,7 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
   const raft = { result, violation, bench: meshBench(result.nodes) };
   const isStorm = property === "program" && result.isFlooded === true;
   // The diagnosis shows a whole round of a storm, in place of its last message and a guess.
-  const programProblem = isStorm ? problem.replace(/ The last is .*/s, "") : problem;
+  const programProblem = isStorm ? (result.failure?.summary ?? problem) : problem;
   return {
     problem: property === "program" ? programProblem : `Broken: "${property}". ${problem}`,
     facts: { property },

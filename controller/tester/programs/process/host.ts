@@ -12,7 +12,7 @@ import { count } from "../../../base/words.ts";
 import type { LogFile } from "../../../bench/local/log-file.ts";
 import type { BypassWay } from "../bypass.ts";
 import type { ProgramCommand } from "../command.ts";
-import { EndlessTurn, NodeFailure, OutsideWorld } from "../failures.ts";
+import { EndlessTurn, NodeFailure, OutsideWorld, obstacleIn } from "../failures.ts";
 import type { HostListener } from "../host-listener.ts";
 import { parseFileCall } from "./file-call.ts";
 import { findBypasses } from "./open-resources.ts";
@@ -225,7 +225,8 @@ export class ProcessHost implements Host {
 
   /** Handles a line for the bench itself. */
   #receiveForBench(body: UncheckedLine): void {
-    if (typeof body.obstacle === "string") this.#fail(new OutsideWorld(body.obstacle));
+    const obstacle = obstacleIn(body);
+    if (obstacle !== null) this.#fail(obstacle);
     if (body.type === "turns") this.#isPreloaded = true;
     if (body.type === "caveat") this.#listener.onCaveat?.(String(body.caveat));
     if (body.type === "save") this.#save(body);

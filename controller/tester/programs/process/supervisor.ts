@@ -103,9 +103,13 @@ export class Supervisor {
     this.#messages?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
     // The "exit" handler below reports that the process has exited.
     child.stdin?.on("error", () => undefined);
-    child.once("error", (error) => this.#fail(new NodeFailure(`${name} could not be started: ${error.message}.`)));
+    child.once("error", ({ message, code }: NodeJS.ErrnoException) =>
+      this.#fail(
+        new NodeFailure(`${name} could not be started: ${message}.`, [], { ending: { kind: "unstarted", code } }),
+      ),
+    );
     child.once("exit", (code, signal) => {
-      const report = () => this.#fail(new NodeFailure(`${name} ended by itself${howItEnded(code, signal, command)}`));
+      const report = () => this.#fail(exitFailure(name, code, signal, command));
       // Its last output may still be in the pipes.
       child.once("close", report);
       setTimeout(report, closeMsMax).unref();
@@ -255,17 +259,27 @@ function breakingLongLines(): Transform {
   });
 }
 
+function exitFailure(
+  name: string,
+  status: number | null,
+  signal: NodeJS.Signals | null,
+  command: ProgramCommand,
+): NodeFailure {
+  const summary = `${name} ended by itself${howItEnded(status, signal, command)}`;
+  const message = signal === null && status !== 0 ? `${summary} Its last output on standard error follows.` : summary;
+  return new NodeFailure(message, [], { ending: { kind: "exited", status, signal }, summary });
+}
+
 function howItEnded(
-  code: number | null,
+  status: number | null,
   signal: NodeJS.Signals | null,
   { isServer, isAdapter }: ProgramCommand,
 ): string {
   if (signal !== null) return `, by the signal ${signal}.`;
-  if (code === 0 && (isServer === true || isAdapter === true))
-    return ". A server must keep listening on the port in the environment variable PORT.";
-  return code === 0
-    ? ". A node must run until its standard input ends."
-    : `, with the exit status ${code}. Its last output on standard error follows.`;
+  if (status !== 0) return `, with the exit status ${status}.`;
+  return isServer === true || isAdapter === true
+    ? ". A server must keep listening on the port in the environment variable PORT."
+    : ". A node must run until its standard input ends.";
 }
 
 function residentMib(pid: number | undefined): number {

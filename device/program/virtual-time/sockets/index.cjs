@@ -7,7 +7,7 @@
  */
 
 /** @import { Bindings } from "../internals.ts" */
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { callerFile, intercept, nativeBinding } = require("../intercept.cjs");
 const { isServer } = require("./machine.cjs");
@@ -30,7 +30,7 @@ function simulateSockets() {
 /** TLS works on the native socket, with its own randomness. A Unix socket leads to a process outside the test. */
 function watchOtherSockets() {
   intercept(defined(nativeBinding("tls_wrap")), "wrap", (wrap, args) => {
-    requestRealTime("uses the network with TLS");
+    requestRealNetwork("with TLS");
     return wrap(...args);
   });
   for (const name of ["bind", "connect"]) {
@@ -38,7 +38,7 @@ function watchOtherSockets() {
       const path = args.find((each) => typeof each === "string");
       // The launcher tsx talks to its child through such a socket.
       if (/[\\/]tsx-/.test(path ?? "")) return original(...args);
-      requestRealTime(`uses the network through the Unix socket ${path}`);
+      requestRealNetwork(`through the Unix socket ${path}`);
       return 0;
     });
   }

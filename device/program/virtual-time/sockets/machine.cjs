@@ -2,7 +2,7 @@
 /** The addresses and ports of this node's simulated machine. */
 
 /** @import { Place } from "../../protocol/sockets.ts" */
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { createRandom } = require("../seeded.cjs");
 
@@ -67,7 +67,7 @@ class Ports {
   route(given, port) {
     const address = { "0.0.0.0": loopback.v4, "::": loopback.v6 }[given] ?? withoutMapping(given);
     if (nodeAddresses.includes(address) || (isLoopback(address) && this.#own.has(port))) return { address, port };
-    requestRealTime(`uses the network outside the test (${given}, port ${port})`);
+    requestRealNetwork(`outside the test (${given}, port ${port})`);
     return null;
   }
 }
@@ -84,7 +84,7 @@ function addressesOf(given, isOnlyV6) {
   if (address === "0.0.0.0") return [defined(ownAddress), loopback.v4];
   if (address === "::") return isOnlyV6 ? [loopback.v6] : [defined(ownAddress), loopback.v4, loopback.v6];
   if (address === ownAddress || isLoopback(address)) return [address];
-  if (!nodeAddresses.includes(address)) requestRealTime(`uses the network outside the test (${given})`);
+  if (!nodeAddresses.includes(address)) requestRealNetwork(`outside the test (${given})`);
   return [];
 }
 

@@ -4,7 +4,7 @@
 /** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const os = require("node:os");
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { intercept, nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
@@ -62,7 +62,7 @@ function answer(request, ...results) {
 
 /** @type {(name: string) => number} The lookup gets no answer, since the bench kills this process. */
 function leave(name) {
-  requestRealTime(`uses the network outside the test (${name})`);
+  requestRealNetwork(`outside the test (${name})`);
   return 0;
 }
 

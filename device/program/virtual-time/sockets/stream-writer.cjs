@@ -4,7 +4,7 @@
 /** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { setImmediate } = require("node:timers");
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
@@ -55,7 +55,7 @@ class StreamWriter {
     if (this.#status !== 0 || this.hasEnded) return this.#takeStatus();
     const all = Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length);
     if (this.bytesWritten === 0 && http2Preface.equals(all.subarray(0, http2Preface.length)))
-      requestRealTime("uses the network with HTTP/2");
+      requestRealNetwork("with HTTP/2");
     this.bytesWritten += all.length;
     const rest = this.#send(all);
     if (rest.length === 0) return 0;

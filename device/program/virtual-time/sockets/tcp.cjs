@@ -4,7 +4,7 @@
 /** @import { Place, SocketEvent } from "../../protocol/sockets.ts" */
 /** @import { Request, TcpHandle } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { callerFile, nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
@@ -79,7 +79,7 @@ class TcpSocket {
   }
 
   open() {
-    requestRealTime("uses the network through a descriptor");
+    requestRealNetwork("through a descriptor");
     return 0;
   }
 
@@ -101,7 +101,7 @@ class TcpSocket {
   listen() {
     const { addresses: bound, port, isChosen } = defined(this.#local);
     // No other node could find this port, so it is meant for programs on the real machine.
-    if (!isServer && (!isChosen || bound?.every(isLoopback))) requestRealTime("uses the network of this machine");
+    if (!isServer && (!isChosen || bound?.every(isLoopback))) requestRealNetwork("of this machine");
     if (this.#freePort !== null) return 0;
     const addresses = defined(bound);
     this.#freePort = ports.take({ addresses, port });

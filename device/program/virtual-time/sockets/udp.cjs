@@ -5,7 +5,7 @@
 /** @import { UdpHandle } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const { constants: system } = require("node:os");
-const { requestRealTime } = require("../bench.cjs");
+const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
@@ -55,7 +55,7 @@ class UdpSocket {
   }
 
   open() {
-    requestRealTime("uses the network through a descriptor");
+    requestRealNetwork("through a descriptor");
     return 0;
   }
 
@@ -181,7 +181,7 @@ for (const name of /** @type {const} */ (["bind", "connect", "send"]))
 for (const name of optionMethods) Reflect.set(UdpSocket.prototype, name, UdpSocket.prototype.setOption);
 for (const name of multicastMethods) {
   Reflect.set(UdpSocket.prototype, name, () => {
-    requestRealTime("uses the network with multicast");
+    requestRealNetwork("with multicast");
     return 0;
   });
 }
