@@ -37,7 +37,7 @@ const adrift = await builtCommand();
 
 /** The folder in which the examples of all documents run, in order. */
 const folder = makeFolder();
-cpSync(join(root, "docs/guide/own-node"), folder, { recursive: true });
+cpSync(join(root, "device/program/libraries"), folder, { recursive: true });
 // Ignore the user's cuts on other benches.
 vi.stubEnv("XDG_STATE_HOME", join(folder, "state"));
 afterAll(() => {

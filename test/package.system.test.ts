@@ -128,6 +128,19 @@ describe("given the package, packed and installed in an empty folder", () => {
     expect(new Set(files.filter(isTestAnswer))).toEqual(new Set(ofQuestions.filter(isTestAnswer)));
   });
 
+  test.for([
+    { former: "own-node", current: "libraries", names: ["adrift.py", "adrift.go", "adrift-rpc.go"] },
+    {
+      former: "real-servers",
+      current: "adapters",
+      names: ["adapter.py", "etcd.py", "master-cut.yaml", "postgres.py", "sentinel.py", "zookeeper.py"],
+    },
+  ])("then it contains the $current, also at their released path", ({ former, current, names }) => {
+    const read = (...path: readonly string[]) => names.map((name) => readFileSync(join(...path, name), "utf8"));
+    const originals = read(root, "device/program", current);
+    expect(read(installed, "dist/docs/guide", former)).toEqual(originals);
+  });
+
   test("then it contains the documents that its messages name", () => {
     const named = run(
       "grep",

@@ -16,7 +16,9 @@ node.run()`;
 test.skipIf(lacks("python3"))(
   "given no select for pipes, as on Windows, then a node has timers in real time",
   async () => {
-    const child = spawn("python3", ["-B", "-c", program], { cwd: new URL("../docs/guide/own-node", import.meta.url) });
+    const child = spawn("python3", ["-B", "-c", program], {
+      cwd: new URL("../device/program/libraries", import.meta.url),
+    });
     const ended = once(child, "close");
     child.stdin.write('{"src":"c1","body":{"type":"init","msg_id":1,"node_id":"n0","node_ids":["n0"]}}\n');
     const types: string[] = [];

@@ -26,7 +26,7 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
   const folder = useTemporaryFolder();
   const readLatest = (name: string) => readFileSync(join(folder, "runs/latest", name), "utf8");
   beforeAll(async () => {
-    cpSync(join(root, "docs/guide/real-servers"), folder, { recursive: true });
+    cpSync(join(root, "device/program/adapters"), folder, { recursive: true });
     await adrift("lab 20 --once");
     cpSync(join(folder, "master-cut.yaml"), join(folder, labFolder, "master-cut.yaml"));
   });

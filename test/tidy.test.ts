@@ -130,7 +130,7 @@ describe("house rules", () => {
     expect(linesMatching(texts, /\b(?:sudo|ssh|parallel) (?:[^\s`]+(?<![.,]) )*(?:npx adrift|\$\{adrift\}) /)).toEqual(
       [],
     );
-    const copied = files.filter(({ path }) => /^(?:controller|docs|hardware)\/.*\.(?:yaml|py|sh)$/.test(path));
+    const copied = files.filter(({ path }) => /^(?:controller|device|docs|hardware)\/.*\.(?:yaml|py|sh)$/.test(path));
     expect(linesMatching(copied, /npx adrift/)).toEqual([]);
   });
 

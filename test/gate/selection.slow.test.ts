@@ -48,6 +48,21 @@ describe("the tests that a change can affect", () => {
     },
   );
 
+  test.each(["device/program/libraries/adrift-rpc.go", "device/program/adapters/adapter.py"])(
+    "given a change to %s, then the labs, the tester and the package are tested",
+    (file) => {
+      expect(selectionFor(file).files).toEqual(
+        expect.arrayContaining([
+          "controller/course/any-language/go.system.test.ts",
+          "controller/course/grader/verdicts.system.test.ts",
+          "test/real-servers/power-cut.system.test.ts",
+          "test/package.system.test.ts",
+          "test/site.system.test.ts",
+        ]),
+      );
+    },
+  );
+
   test("given a change to a lab's text, then the labs and the grader are tested, but not the campaign", () => {
     const { files } = selectionFor("docs/labs/05-votes/README.md");
     expect(files).toEqual(
@@ -86,7 +101,7 @@ describe("the tests that a change can affect", () => {
     ".ci/parts.sh",
     "scripts/build.mjs",
     "controller/base/shell.fixture.ts",
-    "docs/guide/own-node/adrift.py",
+    "docs/reference/asyncapi.yaml",
     "controller/new-module/any.ts",
   ])("given a change to %s beside one to the page, then the whole gate runs", (because) => {
     expect(selectTests(["controller/page/tab/main.tsx", because])).toEqual({ kind: "all", because });

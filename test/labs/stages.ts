@@ -29,7 +29,7 @@ async function failedInPython(text: string, cases: readonly StageCase[]): Promis
   cleanup.remove(folder);
   try {
     writeFileSync(join(folder, "raft.py"), text);
-    copyFileSync(join(root, "docs/guide/own-node/adrift.py"), join(folder, "adrift.py"));
+    copyFileSync(join(root, "device/program/libraries/adrift.py"), join(folder, "adrift.py"));
     const command = findCommand(undefined, ["python3", "raft.py"], folder);
     const tools = { cleanup, logFolder: folder, watcher: { onProgress: () => undefined, isInterrupted: () => false } };
     for (const each of cases) {

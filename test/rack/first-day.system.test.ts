@@ -128,7 +128,9 @@ describe.skipIf(lacks(...classroomParts))("a teacher with an empty home folder f
   });
 
   test("an own node runs on the boards, and its run names the weak supply", async () => {
-    await type(`cp ${checkout}/docs/labs/19-your-own-raft/answer/raft.py ${checkout}/docs/guide/own-node/adrift.py .`);
+    await type(
+      `cp ${checkout}/docs/labs/19-your-own-raft/answer/raft.py ${checkout}/device/program/libraries/adrift.py .`,
+    );
     const line = "npx adrift test -w lin-kv --bench rack:bench.yaml --time-limit 5 -- python3 raft.py";
     const ended = await repeatAfterStall(
       () => room.type(line),

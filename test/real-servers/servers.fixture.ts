@@ -10,7 +10,7 @@ import { builtCommand, endOf } from "../../controller/base/command.fixture.ts";
 export async function runWithServers(line: string, files: Readonly<Record<string, string>> = {}, env = process.env) {
   const folder = mkdtempSync(join(tmpdir(), "adrift-servers-"));
   try {
-    for (const source of ["../../docs/guide/real-servers", ".", "blind"])
+    for (const source of ["../../device/program/adapters", ".", "blind"])
       cpSync(new URL(source, import.meta.url), folder, { recursive: true });
     for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
     const [command = "", ...words] = line.split(" ");

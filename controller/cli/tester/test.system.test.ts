@@ -115,12 +115,13 @@ for line in sys.stdin:
 } as const;
 
 const guide = fileURLToPath(new URL("../../../docs/guide", import.meta.url));
+const libraries = fileURLToPath(new URL("../../../device/program/libraries", import.meta.url));
 const { folder, adrift, remove } = createTestShell();
 const run = (line: string) => adrift(["test", "--node-count", "2", "--time-limit", "3", ...line.split(" ")]);
 
 beforeAll(() => {
   for (const [file, text] of Object.entries(programs)) writeFileSync(join(folder, file), text);
-  cpSync(join(guide, "own-node/adrift.py"), join(folder, "adrift.py"));
+  cpSync(join(libraries, "adrift.py"), join(folder, "adrift.py"));
   chmodSync(join(folder, "plain.py"), 0o644);
 });
 afterAll(remove);
@@ -212,7 +213,7 @@ describe("adrift test with processes", () => {
 
   test.skipIf(lacks("go"))("so does a Go program, with the guide's example", async () => {
     const go = join(folder, "go");
-    cpSync(join(guide, "own-node/adrift.go"), join(go, "adrift.go"));
+    cpSync(join(libraries, "adrift.go"), join(go, "adrift.go"));
     const [, example = ""] = /```go echo.go\n(.*?)```/s.exec(readFileSync(join(guide, "own-node.md"), "utf8")) ?? [];
     writeFileSync(join(go, "echo.go"), example);
     execFileSync("go", ["build", "-o", join(folder, "echo"), "."], {

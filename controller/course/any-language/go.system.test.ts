@@ -257,7 +257,7 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
 test("a learner's own program with the library for turns gets no further Go files", () => {
   const workspace = new Workspace(lab, join(temporaryFolder(), lab.name));
   workspace.prepare();
-  copyFileSync(join(root, "docs/guide/own-node/adrift.go"), join(workspace.path, "adrift.go"));
+  copyFileSync(join(root, "device/program/libraries/adrift.go"), join(workspace.path, "adrift.go"));
   workspace.prepare();
   workspace.command = ["raft.go"];
   workspace.prepareGo();

@@ -66,8 +66,8 @@ node.run()
 
 function writeFiles(folder: string): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  for (const path of ["guide/own-node/adrift.py", "labs/19-your-own-raft/answer/raft.py"]) {
-    cpSync(new URL(`../../../docs/${path}`, import.meta.url), join(folder, path.split("/").at(-1) ?? ""));
+  for (const path of ["device/program/libraries/adrift.py", "docs/labs/19-your-own-raft/answer/raft.py"]) {
+    cpSync(new URL(`../../../${path}`, import.meta.url), join(folder, path.split("/").at(-1) ?? ""));
   }
 }
 

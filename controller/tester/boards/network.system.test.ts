@@ -99,7 +99,7 @@ export const timeoutMs = 30_000;
 
 function writeFiles(folder: string): void {
   for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
-  cpSync(new URL("../../../docs/guide/real-servers/adapter.py", import.meta.url), join(folder, "adapter.py"));
+  cpSync(new URL("../../../device/program/adapters/adapter.py", import.meta.url), join(folder, "adapter.py"));
 }
 
 /** The different lines in the log of each of these nodes, sorted. */

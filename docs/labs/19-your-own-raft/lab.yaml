@@ -4,8 +4,8 @@ reading: "Ongaro and Ousterhout, In Search of an Understandable Consensus Algori
 file: raft.ts
 earlierStarts: [1091700975, 3670069818, 326550122]
 anyLanguage:
-  library: ../../guide/own-node/adrift.py
-  goLibrary: ../../guide/own-node/adrift-rpc.go
+  library: ../../../device/program/libraries/adrift.py
+  goLibrary: ../../../device/program/libraries/adrift-rpc.go
   protocol: protocol.md
 
 question:

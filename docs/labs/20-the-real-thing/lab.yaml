@@ -3,9 +3,9 @@ minutes: 25
 reading: "Redis's documentation, High availability with Redis Sentinel, section Consistency under partitions"
 file: master-cut.yaml
 adapters:
-  - ../../guide/real-servers/adapter.py
-  - ../../guide/real-servers/sentinel.py
-  - ../../guide/real-servers/zookeeper.py
+  - ../../../device/program/adapters/adapter.py
+  - ../../../device/program/adapters/sentinel.py
+  - ../../../device/program/adapters/zookeeper.py
 
 question:
   text: |
