@@ -3,6 +3,7 @@ import { existsSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { dirname, extname, join } from "node:path/posix";
 import { fileURLToPath } from "node:url";
 import { describe, expect, test } from "vitest";
+import { deadLinks } from "./links.fixture.ts";
 
 const linesMax = 500;
 const sourcesMax = 30;
@@ -182,12 +183,8 @@ describe("house rules", () => {
 
 describe("documents", () => {
   test("every relative link has a target", () => {
-    const broken = documents.flatMap((document) => {
-      return linksIn(document)
-        .filter(({ path, section }) => !existsSync(join(root, path)) || !hasSection(path, section))
-        .map(({ link }) => `${document.path} links to ${link}, which does not exist`);
-    });
-    expect(broken).toEqual([]);
+    const paths = documents.map(({ path }) => path);
+    expect(deadLinks(root, paths)).toEqual([]);
   });
 
   test("every test in sim/parity/README.md exists", () => {
@@ -235,26 +232,6 @@ function undocumentedExports({ path, text }: File): string[] {
     documented.add(name);
     return /\*\/$/.test(lines[at - 1]?.trim() ?? "") ? [] : [`${path}:${at + 1}: ${line}`];
   });
-}
-
-/** The relative links of a document, except in code, with the path and the section to which they lead. */
-function linksIn({ path, text }: File) {
-  const prose = text.replaceAll(/^```.*?^```/gms, "").replaceAll(/`[^`\n]*`/g, "code");
-  const links = Array.from(prose.matchAll(/\]\(<?([^)\s>]+)>?(?:\s+"[^"]*")?\)/g), ([, link = ""]) => link);
-  return links
-    .filter((link) => !/^[a-z]+:/.test(link))
-    .map((link) => {
-      const [target = "", section = ""] = decodeURIComponent(link).split("#");
-      return { link, path: target === "" ? path : join(dirname(path), target).replace(/\/$/, ""), section };
-    });
-}
-
-/** Whether a document has a heading with this name in links, as GitHub forms it, or such an anchor. */
-function hasSection(path: string, section: string): boolean {
-  const text = documents.find((each) => each.path === path)?.text.replaceAll(/^```.*?^```/gms, "");
-  if (section === "" || text === undefined || text.includes(`<a id="${section}"`)) return true;
-  const headings = Array.from(text.matchAll(/^#+ (.*)$/gm), ([, heading = ""]) => heading.toLowerCase());
-  return headings.some((heading) => heading.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === section);
 }
 
 /** Whether a test's title begins with this text. */
