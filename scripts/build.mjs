@@ -2,11 +2,12 @@
 // paths in the source, and the bundles of the board, the broker, the web page and a few clients.
 // `node scripts/build.mjs FOLDER` writes the package's files to another folder.
 import { execFileSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, realpathSync, rmSync, statSync } from "node:fs";
-import { basename, dirname, join, resolve } from "node:path";
+import { cpSync, existsSync, readdirSync, readFileSync, realpathSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { basename, dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parse } from "yaml";
 import { bundleLabsPage } from "./labs-page.mjs";
+import { linksIn } from "./links.mjs";
 import { bundlePage } from "./page.mjs";
 import { bundleChecker, bundleClients, bundlePrograms } from "./programs.mjs";
 import { bundleTypeService } from "./type-service.mjs";
@@ -35,6 +36,7 @@ for (const [former, current] of Object.entries(formerFolders)) {
 }
 cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true, filter: isForUsers });
 copyProgramsOfQuestions();
+linkLabsToManual();
 await bundlePrograms(dist);
 await bundleClients(dist);
 await bundleChecker(dist);
@@ -52,6 +54,21 @@ function copyProgramsOfQuestions() {
     const { question } = parse(readFileSync(join(root, "docs/labs", file), "utf8"));
     const program = join("docs/labs", dirname(file), question.run.program);
     if (!isForUsers(dirname(program))) cpSync(join(root, program), join(dist, program));
+  }
+}
+
+/** The labs' pages link to the manual, which is beside `dist`. */
+function linkLabsToManual() {
+  for (const file of readdirSync(join(dist, "docs/labs"), { recursive: true, encoding: "utf8" })) {
+    if (!file.endsWith(".md")) continue;
+    const path = posix.join("docs/labs", file.replaceAll("\\", "/"));
+    let text = readFileSync(join(dist, path), "utf8");
+    for (const { link, path: target, section } of linksIn({ path, text })) {
+      if (existsSync(join(dist, target))) continue;
+      const outside = posix.relative(posix.join("/dist", path, ".."), `/${target}`);
+      text = text.replaceAll(`](${link})`, `](${outside}${section && `#${section}`})`);
+    }
+    writeFileSync(join(dist, path), text);
   }
 }
 

@@ -73,6 +73,7 @@ function renderDocument(path, paths) {
 /** @param {string} path a file, or a folder to list */
 function renderSource(path) {
   const file = root + path;
-  const text = statSync(file).isDirectory() ? readdirSync(file).join("\n") : readFileSync(file, "utf8");
+  const list = () => readdirSync(file).filter((name) => name !== ".npmignore");
+  const text = statSync(file).isDirectory() ? list().join("\n") : readFileSync(file, "utf8");
   return `<h2>${path}</h2>${new Renderer().code({ type: "code", raw: text, text })}`;
 }

@@ -4,4 +4,7 @@ import { realpathSync } from "node:fs";
 import { dirname } from "node:path";
 
 const project = realpathSync(process.env.npm_config_local_prefix ?? ".");
-if (project !== dirname(import.meta.dirname)) await import("./build.mjs");
+if (project !== dirname(import.meta.dirname)) {
+  await import("./manual-files.mjs");
+  await import("./build.mjs");
+}

@@ -27,7 +27,7 @@ export function sourcePages(linked: Iterable<string>, base: string): ReadonlyMap
 function sourcesIn(folder: string): readonly string[] {
   return readdirSync(root + folder, { withFileTypes: true })
     .filter((entry) =>
-      (entry.isDirectory() ? /^[a-z\d-]+$/ : /^[\w-]+\.(tsx?|mjs|py|sh|c|css|svg|yaml|md)$/).test(entry.name),
+      (entry.isDirectory() ? /^[a-z\d-]+$/ : /^[\w-]+\.(tsx?|mjs|py|go|sh|c|css|svg|yaml|md)$/).test(entry.name),
     )
     .map(({ name }) => name);
 }

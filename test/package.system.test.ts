@@ -1,9 +1,9 @@
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
-import { delimiter, join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
@@ -13,8 +13,11 @@ import { simavrParts } from "../controller/bench/cutters/relay/avr-board.fixture
 import { fetchFirmata } from "../controller/bench/cutters/relay/firmata.fixture.ts";
 import { plugInPanel } from "../controller/bench/panel/panel.fixture.ts";
 import { readLabs } from "../controller/course/lab-folders.ts";
+import { readTabLabs } from "../controller/page/lab-files.ts";
+import { linksIn } from "../scripts/links.mjs";
 import { cutCableAt, lacksBrowser } from "./browser.fixture.ts";
 import { useTemporaryFolder } from "./folders.fixture.ts";
+import { deadLinks } from "./links.fixture.ts";
 import { install, pack, runIn, userEnv } from "./npm.fixture.ts";
 import { lacks } from "./parts.fixture.ts";
 
@@ -109,9 +112,17 @@ describe.each([
 });
 
 describe("given the package, packed and installed in an empty folder", () => {
-  test("then it contains the command's files, but no sources or tests", () => {
-    const files = readdirSync(installed, { recursive: true, encoding: "utf8" });
-    expect(files).toEqual(
+  test("then it contains the command's files, but no sources or tests except those that the manual links to", () => {
+    const linked = new Set(documentsIn(installed).flatMap(targetsOf));
+    const isLinked = (file) =>
+      linked.has(file) || (linked.has(dirname(file)) && !/\.(?:test|suite|fixture)\./.test(file));
+    const all = readdirSync(installed, { recursive: true, encoding: "utf8" });
+    const files = all.filter(
+      (file) => file.startsWith("dist/") || (!isLinked(file) && statSync(join(installed, file)).isFile()),
+    );
+    // With this file, the command would take the package for a checkout.
+    expect(all).not.toContain("controller/cli/main.ts");
+    expect(all).toEqual(
       expect.arrayContaining(["README.md", "LICENSE", "CHANGELOG.md", "dist/hardware/benches/five-boards.yaml"]),
     );
     expect(files.filter((file) => /^dist\/controller\/experiment\/built-in\/.+\.yaml$/.test(file))).not.toEqual([]);
@@ -119,6 +130,36 @@ describe("given the package, packed and installed in an empty folder", () => {
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
     expect(files.filter((file) => /release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
+  });
+
+  test.each(["tarball", "git"])("then each link and image in the %s installation has a target", (kind) => {
+    const path = join(top, kind, "node_modules/adrift-raft");
+    const documents = documentsIn(path);
+    expect(documents).toEqual(expect.arrayContaining(["docs/guide/own-node.md", "dist/docs/labs/README.md"]));
+    expect(deadLinks(path, documents)).toEqual([]);
+  });
+
+  test("then packing has changed no document of the checkout", () => {
+    const differs = (path) =>
+      readFileSync(join(top, "checkout", path), "utf8") !== readFileSync(join(root, path), "utf8");
+    const documents = documentsIn(installed).filter((path) => !path.startsWith("dist/"));
+    expect(documents.filter(differs)).toEqual([]);
+  });
+
+  test.for([
+    { lab: "19-your-own-raft", library: "adrift.py" },
+    { lab: "20-the-real-thing", library: "adapter.py" },
+  ])("then a learner's copy of $lab has $library, and each of its links has a target", ({ lab, library }) => {
+    spawnSync("npx", ["adrift", "lab", lab, "--once"], { cwd: folder, env });
+    const files = readdirSync(join(folder, "my-labs", lab));
+    expect(files).toEqual(expect.arrayContaining([library, "README.md"]));
+    const pages = files.filter((name) => name.endsWith(".md")).map((name) => `my-labs/${lab}/${name}`);
+    expect(deadLinks(folder, pages)).toEqual([]);
+  });
+
+  test("then the page gets the same labs as in a checkout, with the same links", async () => {
+    const packed = await import(pathToFileURL(join(installed, "dist/controller/page/lab-files.js")).href);
+    expect(packed.readTabLabs()).toEqual(readTabLabs());
   });
 
   test("then of the labs' test answers it contains only those that their questions run", () => {
@@ -138,6 +179,7 @@ describe("given the package, packed and installed in an empty folder", () => {
   ])("then it contains the $current, also at their released path", ({ former, current, names }) => {
     const read = (...path: readonly string[]) => names.map((name) => readFileSync(join(...path, name), "utf8"));
     const originals = read(root, "device/program", current);
+    expect(read(installed, "device/program", current)).toEqual(originals);
     expect(read(installed, "dist/docs/guide", former)).toEqual(originals);
   });
 
@@ -256,6 +298,16 @@ describe.skipIf(lacksBrowser)("given the page of the installed package, in a bro
     server.close();
   });
 });
+
+/** The paths of all Markdown files in an installed package. */
+function documentsIn(path: string): readonly string[] {
+  const files = readdirSync(path, { recursive: true, encoding: "utf8" });
+  return files.filter((file) => file.endsWith(".md") && !file.startsWith("node_modules/"));
+}
+
+function targetsOf(document: string): readonly string[] {
+  return linksIn({ path: document, text: readFileSync(join(installed, document), "utf8") }).map(({ path }) => path);
+}
 
 /** Commits the checkout as it is now to a new repository, and returns its path. */
 function commitCheckout(): string {

@@ -33,5 +33,7 @@ export function readTabLabs(): readonly TabLab[] {
 
 /** Makes the relative links of a document lead to the page's copy of the manual. */
 function linkedToManual(markdown: string, path: string): string {
-  return markdown.replaceAll(/\]\(([\w./-]+\.\w+)(?=[#)])/g, (_, file) => `](#manual/${posix.join(path, "..", file)}`);
+  // In the package, a link may first leave `dist`. An absolute path absorbs that extra `..`.
+  const folder = posix.join("/", path, "..");
+  return markdown.replaceAll(/\]\(([\w./-]+\.\w+)(?=[#)])/g, (_, file) => `](#manual${posix.join(folder, file)}`);
 }

@@ -1,4 +1,4 @@
-import { existsSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, test } from "vitest";
@@ -20,10 +20,8 @@ test.each(["19", "23"])("each link in the learner's copy of lab %s leads to a fi
 test("given an installed package, then a link leads to its manual, and keeps its anchor", () => {
   const folder = temporaryFolder();
   const installed = join(folder, "Programs (x86)");
-  mkdirSync(join(installed, "docs/guide"), { recursive: true });
-  writeFileSync(join(installed, "docs/guide/go.md"), "");
-  const lab = { name: "19-raft", path: join(installed, "dist/docs/labs/19-raft") };
-  expect(withLinksFrom(join(folder, "lab"), "[Go](../../guide/go.md#locks) [next](2.md)", lab)).toBe(
+  const lab = { path: join(installed, "dist/docs/labs/19-raft") };
+  expect(withLinksFrom(join(folder, "lab"), "[Go](../../../../docs/guide/go.md#locks) [next](2.md)", lab)).toBe(
     "[Go](../Programs%20%28x86%29/docs/guide/go.md#locks) [next](2.md)",
   );
 });

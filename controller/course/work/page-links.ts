@@ -1,18 +1,12 @@
 /** Keeps the links of a lab's pages working in the learner's folder. */
 
-import { existsSync } from "node:fs";
 import { isAbsolute, join, relative } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { Lab } from "../lab.ts";
 
 /** The text of a page for its copy in `folder`. Links that leave the lab lead to Adrift's own files. */
-export function withLinksFrom(folder: string, text: string, lab: Pick<Lab, "path" | "name">): string {
-  // The installed package has the labs in `dist/docs`, and the rest of the manual in `docs`.
-  const origins = [lab.path, join(lab.path, "../../../../docs/labs", lab.name)];
-  return text.replaceAll(/(?<=\]\()\.\.\/[^#)]+/g, (link) => {
-    const target = origins.map((origin) => join(origin, link)).find((path) => existsSync(path));
-    return target === undefined ? link : linkTo(target, folder);
-  });
+export function withLinksFrom(folder: string, text: string, lab: Pick<Lab, "path">): string {
+  return text.replaceAll(/(?<=\]\()\.\.\/[^#)]+/g, (link) => linkTo(join(lab.path, link), folder));
 }
 
 function linkTo(target: string, folder: string): string {
