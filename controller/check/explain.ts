@@ -41,11 +41,30 @@ const columnWidth = 3;
 const drawnMax = 40;
 
 /** The short form of an operation: `read x → 1`. */
-export function describe({ op, key, value, result, outcome }: Operation): string {
-  const given = value === undefined || op === "read" || op === "delete" ? "" : ` ${show(value, textLengthMax)}`;
-  const came = outcome === "ok" && result !== undefined && op !== "write" ? ` → ${show(result, textLengthMax)}` : "";
-  const unknown = outcome === "info" ? " → ?" : "";
-  return `${op} ${showName(key)}${given}${came}${unknown}`;
+export function describe(operation: Operation): string {
+  return lineOf(partsOf(operation));
+}
+
+/** The parts of an operation's short form, shortened for display. */
+export type OperationParts = {
+  /** The operation without its answer: `write x 1`. */
+  readonly question: string;
+  /** The argument as JSON; `null` without one. */
+  readonly valueText: string | null;
+  /** The result as JSON, or `?` if the outcome is unknown; `null` if there is nothing to show. */
+  readonly resultText: string | null;
+};
+
+export function partsOf({ op, key, value, result, outcome }: Operation): OperationParts {
+  const valueText = value === undefined || op === "read" || op === "delete" ? null : show(value, textLengthMax);
+  const came = outcome === "ok" && result !== undefined && op !== "write" ? show(result, textLengthMax) : null;
+  const question = `${op} ${showName(key)}${valueText === null ? "" : ` ${valueText}`}`;
+  return { question, valueText, resultText: outcome === "info" ? "?" : came };
+}
+
+/** Joins the parts to the short form. */
+export function lineOf({ question, resultText }: OperationParts): string {
+  return resultText === null ? question : `${question} → ${resultText}`;
 }
 
 /**
@@ -53,6 +72,11 @@ export function describe({ op, key, value, result, outcome }: Operation): string
  * to its end.
  */
 export function describeTogether(operations: readonly Operation[]): readonly string[] {
+  return cutTogether(operations).map(describe);
+}
+
+/** Removes the common beginning of the results that are long texts. */
+export function cutTogether(operations: readonly Operation[]): readonly Operation[] {
   const texts = operations.flatMap(({ result }) => (isLongText(result) ? [result] : []));
   const [first = "", ...others] = texts;
   let common = first.length;
@@ -60,7 +84,7 @@ export function describeTogether(operations: readonly Operation[]): readonly str
   const start = first.lastIndexOf(" ", common - contextLength) + 1;
   return operations.map((operation) => {
     const { result } = operation;
-    return describe(isLongText(result) && start > 0 ? { ...operation, result: `…${result.slice(start)}` } : operation);
+    return isLongText(result) && start > 0 ? { ...operation, result: `…${result.slice(start)}` } : operation;
   });
 }
 

@@ -8,7 +8,9 @@ test("given operations in parts, then the list answers like a search of all of t
     const fromUs = 10 * at;
     const toUs = fromUs + random.between(1, 200);
     const outcome = random.pick(["ok", "ok", "failed", "unknown"] as const);
-    return { client: `c${random.between(1, 4)}`, text: "", fromUs, toUs, outcome, board: null, entry: null };
+    const read = { op: "read", key: "x", value: null, result: null };
+    const texts = { text: "", question: "", valueText: null, resultText: null };
+    return { client: `c${random.between(1, 4)}`, ...read, ...texts, fromUs, toUs, outcome, board: null, entry: null };
   });
   const list = new OperationList();
   let firstOpen = 0;

@@ -1,10 +1,20 @@
 /** The operations of a film, ordered by start time, with fast access by time. */
 
+import type { Json } from "../../../device/json.ts";
+import type { OperationParts } from "../../check/explain.ts";
 import { countUntil, insert } from "./sorted.ts";
 
-/** A client's operation. */
-export type FilmOperation = {
+/** A client's operation. Its texts are only for display: decide by `op`, `key`, `value` and `result`. */
+export type FilmOperation = OperationParts & {
   readonly client: string;
+  /** Such as `write`. For a learner's node, the type or the HTTP method of the request. */
+  readonly op: string;
+  /** The key or log, shortened like `showName`; `null` without one. */
+  readonly key: string | null;
+  /** The argument; `null` without one, and in a test run of any workload but `lin-kv`. */
+  readonly value: Json;
+  /** The result; `null` likewise, and for a list or a long text, which would make the film large. */
+  readonly result: Json;
   /** The operation and, when known, its answer: `write x 3`, `read x → 3`. */
   readonly text: string;
   readonly fromUs: number;
@@ -18,6 +28,23 @@ export type FilmOperation = {
   readonly entry: number | null;
 };
 
+/** The fields that an operation must have. A missing field matches any operation. */
+export type OperationPattern = {
+  readonly op?: string;
+  readonly key?: string;
+  readonly value?: string | number;
+  readonly result?: string | number;
+};
+
+export function matches(operation: FilmOperation, { op, key, value, result }: OperationPattern): boolean {
+  return (
+    (op === undefined || op === operation.op) &&
+    (key === undefined || key === operation.key) &&
+    (value === undefined || value === operation.value) &&
+    (result === undefined || result === operation.result)
+  );
+}
+
 /** Identifies an operation of a film. */
 export function keyOf(client: string, fromUs: number, toUs: number | null): string {
   return `${client} ${fromUs} ${toUs}`;
@@ -26,6 +53,7 @@ export function keyOf(client: string, fromUs: number, toUs: number | null): stri
 export class OperationList {
   readonly #all: FilmOperation[] = [];
   readonly #clients = new Set<string>();
+  readonly #ops = new Map<string, string>();
   readonly #outcomes = new Map<FilmOperation["outcome"], FilmOperation["outcome"]>();
   readonly #boards = new Map<FilmOperation["board"], FilmOperation["board"]>();
   /** For each operation, the latest end time among it and all earlier ones. Open operations end at infinity. */
@@ -56,10 +84,19 @@ export class OperationList {
     this.#settled = Math.max(this.#settled, place);
     this.#all.length = place;
     this.#endUs.length = place;
-    for (const { client, text, fromUs, toUs, outcome, board, entry } of operations) {
+    for (const operation of operations) {
+      const { client, op, key, value, result, text, question, valueText, resultText } = operation;
+      const { fromUs, toUs, outcome, board, entry } = operation;
       this.#all.push({
         client,
+        op: firstCopy(this.#ops, op),
+        key,
+        value,
+        result,
         text,
+        question,
+        valueText,
+        resultText,
         fromUs,
         toUs,
         outcome: firstCopy(this.#outcomes, outcome),

@@ -1,8 +1,10 @@
 /** Converts a concluded run to the parts of a film that are replaced as a whole. */
 
+import type { Json } from "../../../device/json.ts";
 import { invariantInWords } from "../../base/failure-explanation-words.ts";
 import type { Verdict } from "../../check/check.ts";
-import { describeTogether } from "../../check/explain.ts";
+import { cutTogether, lineOf, partsOf } from "../../check/explain.ts";
+import { showName } from "../../check/history/history.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import type { BoardSpan, Chronicle } from "../../experiment/analysis/chronicle.ts";
 import type { ConcludedRun } from "../../experiment/analysis/conclude.ts";
@@ -56,12 +58,21 @@ export function filmOperations(
   operations: readonly Operation[],
   entries: ClientEntries | null,
 ): readonly FilmOperation[] {
-  const texts = describeTogether(operations);
-  return operations.map(({ process, invokedAtUs, completedAtUs, outcome, board }, at) => {
+  const shown = cutTogether(operations);
+  return operations.map((operation, at) => {
+    const { process, op, key, value = null, result = null, invokedAtUs, completedAtUs, outcome, board } = operation;
+    const parts = partsOf(shown[at] ?? operation);
     const client = clientOf(process);
     return {
       client,
-      text: texts[at] ?? "",
+      op,
+      key: showName(key),
+      value,
+      result: isSmall(result) ? result : null,
+      text: lineOf(parts),
+      question: parts.question,
+      valueText: parts.valueText,
+      resultText: parts.resultText,
       fromUs: invokedAtUs,
       toUs: completedAtUs,
       outcome: completedAtUs === null ? "open" : outcomes[outcome],
@@ -69,6 +80,13 @@ export function filmOperations(
       entry: completedAtUs === null ? null : (entries?.find(client, invokedAtUs, completedAtUs) ?? null),
     };
   });
+}
+
+const resultLengthMax = 32;
+
+/** Each append returns the whole text so far, and each poll its records. */
+function isSmall(result: Json): boolean {
+  return typeof result === "string" ? result.length <= resultLengthMax : typeof result !== "object";
 }
 
 /** After an unknown outcome, a client continues under another name, such as `c1.2`. */

@@ -1,5 +1,6 @@
 /** The first story: from one board with one value to a leader and a majority, one thing at a time. */
 
+import { matches, type OperationPattern } from "../film/operation-list.ts";
 import { boardLogAt } from "../tab/log-view/state.ts";
 import type { FilmSearch } from "./scene.ts";
 import type { Story } from "./story.ts";
@@ -12,10 +13,8 @@ const xOn = ({ film, nowUs }: FilmSearch, board: string): string | undefined =>
   boardLogAt(film, board, nowUs).values.get("x");
 const holders = (run: FilmSearch, value: string): readonly string[] =>
   run.boards.filter((name) => xOn(run, name) === value);
-const isAnswered = ({ film, nowUs }: FilmSearch, start: string): boolean =>
-  [...film.operations].some(
-    ({ text, outcome, toUs }) => text.startsWith(start) && outcome === "ok" && (toUs ?? 0) <= nowUs,
-  );
+const isAnswered = ({ film, nowUs }: FilmSearch, pattern: OperationPattern): boolean =>
+  [...film.operations].some((each) => matches(each, pattern) && each.outcome === "ok" && (each.toUs ?? 0) <= nowUs);
 
 export const copies: Story = {
   runs: {
@@ -61,9 +60,12 @@ export const copies: Story = {
     {
       title: "One value",
       act: { prompt: "Give it something to remember: click “Write x = 1” below.", button: "Write x = 1" },
-      at: (run) => run.nextAnswer("write").toUs + 10_000,
+      at: (run) => run.nextAnswer({ op: "write" }).toUs + 10_000,
       text: "pi-1 stores x = 1, and confirms it: “done”. From then on, every read of x returns 1.",
-      claims: (run) => ({ "it is stored": xOn(run, "pi-1") === "1", "it is answered": isAnswered(run, 'write x "1"') }),
+      claims: (run) => ({
+        "it is stored": xOn(run, "pi-1") === "1",
+        "it is answered": isAnswered(run, { op: "write", value: "1" }),
+      }),
       hidesRoles: true,
     },
     {
@@ -87,8 +89,8 @@ export const copies: Story = {
       predict: {
         question: `What will you get if you ask for x while ${unlucky} is off?`,
         choices: [
-          { text: "No answer, as before", happens: (run) => !isAnswered(run, "read") },
-          { text: "x = 1", happens: (run) => isAnswered(run, 'read x → "1"') },
+          { text: "No answer, as before", happens: (run) => !isAnswered(run, { op: "read" }) },
+          { text: "x = 1", happens: (run) => isAnswered(run, { op: "read", result: "1" }) },
         ],
       },
       act: { prompt: `Find out: switch ${unlucky} off.`, button: "Switch it off" },
@@ -120,14 +122,14 @@ export const copies: Story = {
       title: "Rule 1: one leader",
       text: ({ leader }) =>
         `Rule 1: one board leads, here ${leader}. Every write goes to the leader, which puts the writes in order and passes them on.`,
-      claims: (run) => ({ "the leader answered": run.lastAnswer("write").board === run.leader }),
+      claims: (run) => ({ "the leader answered": run.lastAnswer({ op: "write" }).board === run.leader }),
       focus: ({ leader }) => [leader],
     },
     {
       title: "Rule 2: a majority",
       text: "Rule 2: every decision needs more than half of the boards: a majority, or quorum. The leader counted 2 of 3 copies, so it confirmed your write.",
       show: ["cluster", "values", "client", "copies"],
-      claims: (run) => ({ "it is answered": isAnswered(run, 'write x "2"') }),
+      claims: (run) => ({ "it is answered": isAnswered(run, { op: "write", value: "2" }) }),
       focus: (run) => holders(run, "2"),
     },
     {
@@ -137,9 +139,9 @@ export const copies: Story = {
         choices: [
           {
             text: "x = 1",
-            happens: (run) => run.lastAnswer("read").fromUs >= 8 * second && run.lastAnswer().text.endsWith('"1"'),
+            happens: (run) => run.lastAnswer({ op: "read" }).fromUs >= 8 * second && run.lastAnswer().result === "1",
           },
-          { text: "x = 2", happens: (run) => isAnswered(run, 'read x → "2"') },
+          { text: "x = 2", happens: (run) => isAnswered(run, { op: "read", result: "2" }) },
           { text: "No value at all", happens: (run) => run.waiting.length === 1 || run.lastAnswer().outcome !== "ok" },
         ],
       },

@@ -181,7 +181,7 @@ export const figure8: Story = {
     {
       title: "A wrong answer",
       act: { prompt: "Read x twice: first at pi-1, then at pi-5.", button: "Read x twice" },
-      at: (run) => run.at(run.nextAnswer("read").toUs).nextAnswer("read").toUs,
+      at: (run) => run.at(run.nextAnswer({ op: "read" }).toUs).nextAnswer({ op: "read" }).toUs,
       text: "pi-1 answers 2, and then pi-5 answers 1, although no client wrote 1 again. A value that you have seen is gone: that is not linearizable, so the rule is wrong.",
       claims: ({ film: { summary }, nowUs }) => ({
         "the checker finds this answer wrong": summary.contradiction?.atUs === nowUs,

@@ -3,7 +3,7 @@
 import type { Act, ActName } from "../../experiment/acts.ts";
 import type { Film, FilmSpan } from "../film/film.ts";
 import { type FilmMessage, messageAt } from "../film/film-message.ts";
-import type { FilmOperation } from "../film/operation-list.ts";
+import { type FilmOperation, matches, type OperationPattern } from "../film/operation-list.ts";
 import { type BoardNow, boardAt } from "../tab/bench/board-state.ts";
 import type { Branch } from "../tab/branch.ts";
 import { logAt, type ShownLog } from "../tab/logs.ts";
@@ -106,16 +106,16 @@ export class FilmSearch {
     return required(next, `act ${name ?? ""} after ${this.nowUs} µs`);
   }
 
-  /** The next operation to end whose text begins like this: `write x`. */
-  nextAnswer(start = ""): Answered {
-    const next = this.#answers(start).find(({ toUs }) => toUs > this.nowUs);
-    return required(next, `answer to “${start}” after ${this.nowUs} µs`);
+  /** The next operation to end that matches the pattern. */
+  nextAnswer(pattern: OperationPattern = {}): Answered {
+    const next = this.#answers(pattern).find(({ toUs }) => toUs > this.nowUs);
+    return required(next, `answer to ${JSON.stringify(pattern)} after ${this.nowUs} µs`);
   }
 
-  /** The operation that ended last and whose text begins like this. */
-  lastAnswer(start = ""): Answered {
-    const last = this.#answers(start).findLast(({ toUs }) => toUs <= this.nowUs);
-    return required(last, `answer to “${start}” until ${this.nowUs} µs`);
+  /** The operation that ended last and matches the pattern. */
+  lastAnswer(pattern: OperationPattern = {}): Answered {
+    const last = this.#answers(pattern).findLast(({ toUs }) => toUs <= this.nowUs);
+    return required(last, `answer to ${JSON.stringify(pattern)} until ${this.nowUs} µs`);
   }
 
   /** The operations that wait for their answers. */
@@ -123,9 +123,9 @@ export class FilmSearch {
     return this.film.operations.between(this.nowUs, this.nowUs);
   }
 
-  #answers(start: string): readonly Answered[] {
+  #answers(pattern: OperationPattern): readonly Answered[] {
     return [...this.film.operations]
-      .filter((each): each is Answered => each.toUs !== null && each.text.startsWith(start))
+      .filter((each): each is Answered => each.toUs !== null && matches(each, pattern))
       .sort((one, other) => one.toUs - other.toUs);
   }
 

@@ -14,7 +14,7 @@ type Wanted = Partial<Pick<Answer, "client" | "board">>;
 
 /** All answers so far to the operations named `op`, or those of one client or board. */
 export function answersOf({ film, nowUs }: FilmSearch, op: string, wanted: Wanted = {}): readonly Answer[] {
-  return answersUntil(film, nowUs, op, 0).filter(
+  return answersUntil(film, nowUs, { op }, 0).filter(
     ({ client, board }) => client === (wanted.client ?? client) && board === (wanted.board ?? board),
   );
 }

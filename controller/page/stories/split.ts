@@ -102,7 +102,7 @@ export const split: Story = {
       text: "pi-4 counts 3 of 5 copies, a majority. It commits x = 3 and answers you: the large side works as before.",
       claims: (now) => ({
         "the three have committed it": are(committers(now, kept), ...three),
-        "the write succeeded": now.lastAnswer('write x "3"').outcome === "ok",
+        "the write succeeded": now.lastAnswer({ op: "write", value: "3" }).outcome === "ok",
       }),
       focus: three,
     },
@@ -130,7 +130,7 @@ export const split: Story = {
     },
     {
       title: "No answer",
-      at: (run) => run.nextAnswer('write x "2"').toUs,
+      at: (run) => run.nextAnswer({ op: "write", value: "2" }).toUs,
       text: "Your write of x = 2 times out, without an answer. pi-1 still believes that it leads term 1. That does no harm, because it can commit nothing.",
       claims: (now) => ({
         "the outcome is unknown": now.lastAnswer().outcome === "unknown",

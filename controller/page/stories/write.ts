@@ -75,7 +75,7 @@ export const write: Story = {
     },
     {
       title: "Apply and answer",
-      at: (run) => run.nextAnswer("write").toUs,
+      at: (run) => run.nextAnswer({ op: "write" }).toUs,
       text: "Only a committed entry is applied, which means carried out. pi-1 sets its x to 1, and answers you: “Done.”",
       claims: (now) => ({
         "only pi-1 has applied it": are(boardsWithX(now, 1), "pi-1"),
@@ -123,7 +123,10 @@ export const write: Story = {
         question: "Next you write x = 2, while pi-5 is off. What will happen?",
         choices: [
           { text: "The write waits until pi-5 is back", happens: (now) => now.waiting.length > 0 },
-          { text: "The write succeeds", happens: (now) => now.lastAnswer('write x "2"').outcome === "ok" },
+          {
+            text: "The write succeeds",
+            happens: (now) => now.lastAnswer({ op: "write", value: "2" }).outcome === "ok",
+          },
         ],
       },
       act: { prompt: "Try it.", button: "Write x = 2" },

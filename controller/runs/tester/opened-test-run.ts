@@ -10,7 +10,7 @@ import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { UserError } from "../../base/shell.ts";
 import { historyOf } from "../../check/history/operations.ts";
 import type { Call } from "../../check/workloads/calls.ts";
-import { isHttpResponse, responseOf } from "../../check/workloads/http-calls.ts";
+import { isHttpRequest, isHttpResponse, responseOf } from "../../check/workloads/http-calls.ts";
 import type { OpenedRun } from "../../page/film/opened.ts";
 import type { FilmOperation } from "../../page/film/operation-list.ts";
 import { filmOperations } from "../../page/film/summary.ts";
@@ -76,7 +76,8 @@ function operationsOf(testRun: StoredTestRun): readonly FilmOperation[] {
       const { client, node, answer, outcome, invokedAtUs, completedAtUs, gaveUpAtUs = null } = call;
       return {
         client,
-        text: textOf(call),
+        ...fieldsOf(call.request),
+        ...textsOf(call),
         fromUs: invokedAtUs,
         toUs: completedAtUs ?? gaveUpAtUs,
         outcome: outcomes[outcome],
@@ -90,12 +91,25 @@ function operationsOf(testRun: StoredTestRun): readonly FilmOperation[] {
 const outcomes = { ok: "ok", fail: "failed", info: "unknown" } as const;
 const textLengthMax = 60;
 
-/** `add 17`, or `read → [3,17]`. */
-function textOf({ request, answer }: Call): string {
+/** Only a read or a write has a key. That of a write is its first field. */
+function fieldsOf(request: Body): Pick<FilmOperation, "op" | "key" | "value" | "result" | "valueText"> {
+  const op = String((isHttpRequest(request) ? request["method"] : request.type) ?? "");
+  const values = valueTexts(request);
+  const keyFields = op === "read" ? values.length : op === "write" ? 1 : 0;
+  const [key, valueText] = [values.slice(0, keyFields).join(" "), values.slice(keyFields).join(" ")];
+  return { op, key: key || null, value: null, result: null, valueText: valueText || null };
+}
+
+const arrow = " → ";
+
+/** `add 17`, or `read → [3,17]`. The parts end where the whole is cut. */
+function textsOf({ request, answer }: Call): Pick<FilmOperation, "text" | "question" | "resultText"> {
   const question = httpText(request) ?? valuesOf(request);
   const reply = answer === null ? "" : replyOf(answer);
-  const text = reply === "" ? question : `${question} → ${reply}`;
-  return text.length <= textLengthMax ? text : `${text.slice(0, textLengthMax - 1)}…`;
+  const whole = reply === "" ? question : `${question}${arrow}${reply}`;
+  const text = whole.length <= textLengthMax ? whole : `${whole.slice(0, textLengthMax - 1)}…`;
+  const resultText = text.slice(question.length + arrow.length) || null;
+  return { text, question: resultText === null ? text : question, resultText };
 }
 
 function replyOf(answer: Body): string {
@@ -104,6 +118,10 @@ function replyOf(answer: Body): string {
 }
 
 /** The type and the values of a message, without their names. */
-function valuesOf({ type = "", msg_id: _, in_reply_to: __, ...fields }: Call["request"]): string {
-  return [type, ...Object.values(fields).map((value) => stringifyExact(value))].join(" ").trim();
+function valuesOf(body: Body): string {
+  return [body.type ?? "", ...valueTexts(body)].join(" ").trim();
+}
+
+function valueTexts({ type: _, msg_id: __, in_reply_to: ___, ...fields }: Body): readonly string[] {
+  return Object.values(fields).map((value) => stringifyExact(value));
 }

@@ -38,14 +38,14 @@ export const lock: Story = {
     },
     {
       title: "The holder works",
-      at: (run) => run.at(run.when((now) => numberOf(now) === 2)).nextAnswer("read").toUs,
+      at: (run) => run.at(run.when((now) => numberOf(now) === 2)).nextAnswer({ op: "read" }).toUs,
       text: "The holder reads the number, works for a second, and writes the next one. c1 has written 1 and 2, and now works on 3.",
       claims: (now) => ({
         "c1 has written 1 and 2":
           writesOf(now)
             .map(({ client, value }) => `${client} ${value}`)
             .join() === "c1 1,c1 2",
-        "c1 has read again": now.lastAnswer("read").client === "c1",
+        "c1 has read again": now.lastAnswer({ op: "read" }).client === "c1",
       }),
     },
     {
@@ -110,7 +110,7 @@ export const lock: Story = {
     {
       title: "Fencing tokens",
       run: "fenced",
-      from: (now) => now.lastAnswer("cas").fromUs,
+      from: (now) => now.lastAnswer({ op: "cas" }).fromUs,
       at: (run) => copiedUs(run.at(run.when((now) => numberOf(now) === 4))),
       text: (now) =>
         `The same again, but each write carries a fencing token: a number that grows with each new holder of the lock. c1 has the token ${tokenOf(now, "c1")}; c2 asked later, and has the greater token ${tokenOf(now, "c2")}.`,
@@ -124,7 +124,7 @@ export const lock: Story = {
       },
       at: lateWriteUs,
       text: (now) =>
-        `The boards see that the token ${tokenOf(now.at(now.lastAnswer("cas").fromUs - 1), "c1")} belongs to a lock that has ended, and refuse the write. The number stays 4.`,
+        `The boards see that the token ${tokenOf(now.at(now.lastAnswer({ op: "cas" }).fromUs - 1), "c1")} belongs to a lock that has ended, and refuse the write. The number stays 4.`,
       claims: (now) => ({ "the write is refused": writesOf(now).at(-1)?.outcome === "refused" }),
     },
     {
@@ -165,11 +165,11 @@ function secondHolderUs(run: FilmSearch): number {
 
 /** When the first write after the sleep is answered and applied. */
 function lateWriteUs(run: FilmSearch): number {
-  return copiedUs(run.at(run.at(run.nextAct("resume").atUs).nextAnswer("cas").toUs));
+  return copiedUs(run.at(run.at(run.nextAct("resume").atUs).nextAnswer({ op: "cas" }).toUs));
 }
 
 /** When both boards that stay awake have applied the last write. */
 function copiedUs(run: FilmSearch): number {
-  const entry = required(run.lastAnswer("cas").entry, "entry of the last write");
+  const entry = required(run.lastAnswer({ op: "cas" }).entry, "entry of the last write");
   return run.when((now) => ["pi-2", "pi-3"].every((board) => now.log(board).committed >= entry));
 }

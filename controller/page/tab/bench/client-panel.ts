@@ -2,7 +2,7 @@
 
 import { count as counted, seconds } from "../../../base/words.ts";
 import type { Line, Machine } from "../../cluster-view/model.ts";
-import { accessOf } from "../../film/access.ts";
+import { accessOf, foundText } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 
@@ -37,23 +37,24 @@ export function clientsPanel({ operations }: Film, names: readonly string[], now
   return { name: otherClients, kind: "client", title: counted(names.length, "client"), lines };
 }
 
-function requestOf({ text }: FilmOperation): string {
-  const access = accessOf({ text });
-  const whole = access?.isWrite ? `write ${access.words}` : text.replace(/ → .*|"/g, "");
-  return firstThatFits(whole, whole.split(" ", 2).join(" ")) ?? whole.replace(/ .*/s, "");
+function requestOf(operation: FilmOperation): string {
+  const access = accessOf(operation);
+  const whole = access?.isWrite ? `write ${access.words}` : operation.question.replaceAll('"', "");
+  return firstThatFits(whole, whole.split(" ", 2).join(" ")) ?? operation.op;
 }
 
 function firstThatFits(...texts: readonly string[]): string | undefined {
   return texts.find(({ length }) => length <= lineLengthMax);
 }
 
-function answerOf({ text, fromUs, toUs, outcome, board }: FilmOperation, nowUs: number): Line {
+function answerOf(operation: FilmOperation, nowUs: number): Line {
+  const { fromUs, toUs, outcome, board } = operation;
   if (toUs === null || toUs > nowUs)
     return { text: nowUs - fromUs < noticedUs ? "waits" : `waits ${seconds(nowUs - fromUs)}` };
   if (outcome === "unknown") return { text: "no answer", look: "wrong" };
-  const access = accessOf({ text });
-  const [, result = "done"] = access === null ? text.replaceAll('"', "").split(" → ") : [];
-  const found = access?.isWrite === false ? access.words : result.replace(/^null$/, "done");
+  const access = accessOf(operation);
+  const result = access === null ? foundText(operation)?.replaceAll('"', "") : undefined;
+  const found = access?.isWrite === false ? access.words : (result ?? "done");
   const words = outcome === "failed" ? "refused" : found;
   return { text: firstThatFits(board === null ? words : `${board}: ${words}`, words) ?? "answered", look: "strong" };
 }

@@ -6,7 +6,7 @@ import type { Film } from "../../film/film.ts";
 import { type FilmMessage, hasAllMessages } from "../../film/film-message.ts";
 import { logAt } from "../logs.ts";
 import { fetchFor, operationsIn } from "./causes.ts";
-import { milliseconds, nameOf, questionOf } from "./words.ts";
+import { milliseconds, nameOf } from "./words.ts";
 
 /** A shorter wait would be written as 0.0 ms. */
 const parkedFromUs = 50;
@@ -33,7 +33,7 @@ export function fetchReplySentence(film: Film, reply: FilmMessage): string {
   const operations = operationsIn(film, reply);
   const write = operations.find(({ entry }) => entry !== null);
   if (reply.entries === 1 && write !== undefined)
-    return `${answers} with the entry of ${write.client}: ${questionOf(write)}.`;
+    return `${answers} with the entry of ${write.client}: ${write.question}.`;
   if (reply.entries > 0) return `${answers} with ${count(reply.entries, "entry", "entries")}.`;
   const [before = 0, after = 0] = [reply.endUs - 1, reply.endUs].map(
     (atUs) => logAt(film, reply.to, atUs, 0).committed,

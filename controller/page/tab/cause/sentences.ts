@@ -14,7 +14,7 @@ import type { Chain } from "./chain.ts";
 import { fetchReplySentence, fetchSentence } from "./fetch-sentences.ts";
 import { commitOf, electionOf, type FilmEvent, lacksPreVote } from "./film-event.ts";
 import { contentOf, copiesText, ownOperationSentence } from "./turns.ts";
-import { milliseconds, nameOf, questionOf } from "./words.ts";
+import { milliseconds, nameOf } from "./words.ts";
 
 type EventOf<Kind extends FilmEvent["kind"]> = Extract<FilmEvent, { readonly kind: Kind }>;
 
@@ -68,9 +68,9 @@ export function noteOf(film: Film, event: FilmEvent): string | null {
       if (film.summary.messageTexts !== undefined) return `committed, in ${copiesText(film, event)}`;
       return film.messages.length === 0 ? "committed" : `committed with ${shareOf(film, event)}`;
     case "request":
-      return `${event.operation.client}: ${questionOf(event.operation)}`;
+      return `${event.operation.client}: ${event.operation.question}`;
     case "answer":
-      return event.operation.text.split(" → ", 2)[1] ?? "done";
+      return event.operation.resultText ?? "done";
     default:
       return event satisfies never;
   }
@@ -195,7 +195,7 @@ function requestSentence(film: Film, message: FilmMessage): string {
       if (entries === 0) return `${from} checks up to where the log of ${to} agrees with its own.`;
       if (operation === undefined) return `${from} sends ${to} ${count(entries, "entry", "entries")}.`;
       if (others.length > 0) return `${from} sends ${to} ${entries} entries of clients to save.`;
-      return `${from} sends ${to} the entry of ${operation.client} to save: ${questionOf(operation)}.`;
+      return `${from} sends ${to} the entry of ${operation.client} to save: ${operation.question}.`;
     }
     case "heartbeat": {
       const [read] = operationsIn(film, message);

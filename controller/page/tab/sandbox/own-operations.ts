@@ -2,7 +2,7 @@
 
 import { seconds } from "../../../base/words.ts";
 import { type Act, effectOf } from "../../../experiment/acts.ts";
-import { accessOf } from "../../film/access.ts";
+import { accessOf, foundText } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
 import { spanAt } from "../bench/board-state.ts";
@@ -34,14 +34,14 @@ export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperat
   const isQuiet = run.experiment.workload.clients === 0;
   const own = film.operations.between(isQuiet ? 0 : nowUs - recentUs, nowUs).filter(({ client }) => client === "you");
   return own.map((operation, at) => {
-    const { text, fromUs, toUs } = operation;
+    const { op, key, value, question, valueText, fromUs, toUs } = operation;
     const before = own.slice(0, at).filter((each) => each.fromUs === fromUs).length;
     const asked = askedBoard(branch, fromUs, before);
-    const isWrite = text.startsWith("write");
+    const isWrite = op === "write";
     const isOpen = toUs === null || toUs > nowUs;
     const whole = { ...operation, asked, isWrite };
     const copies = isWrite && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
-    const request = isWrite ? text.replace(/ → \?$/, "").replace(' "', ' = "') : text.replace(/ → .*$/, "");
+    const request = isWrite && typeof value === "string" ? `write ${key} = ${valueText}` : question;
     const subject = `${request}${asked === null ? "" : ` at ${asked}`}`;
     const remark =
       !isOpen && overlapsWrite(film, operation, own) ? " It overlapped a write, so either value is right." : "";
@@ -83,12 +83,12 @@ function overlapsWrite({ summary }: Film, read: FilmOperation, all: readonly Fil
 }
 
 function endOf(film: Film, operation: Asked, copies: string | null): string {
-  const { outcome, board, text, fromUs, toUs, asked, isWrite } = operation;
+  const { outcome, board, fromUs, toUs, asked, isWrite } = operation;
   if (outcome === "ok") {
-    const value = / → (.*)$/.exec(text)?.[1] ?? "null";
+    const value = foundText(operation);
     const by = board ?? "The cluster";
     if (isWrite) return `done. ${by} has confirmed it.`;
-    return value === "null" ? `${by} answers that it has no value.` : `${by} answers ${value}.`;
+    return value === null ? `${by} answers that it has no value.` : `${by} answers ${value}.`;
   }
   if (outcome === "failed" && board !== null) {
     return asked === null ? `${board} refuses it.` : `refused. ${whyRefused(film, asked, isWrite, toUs ?? fromUs)}`;

@@ -3,7 +3,7 @@
 import { seconds } from "../../../base/words.ts";
 import { type Line, type Machine, type Tone, variantOfNumber } from "../../cluster-view/model.ts";
 import type { Film } from "../../film/film.ts";
-import type { FilmOperation } from "../../film/operation-list.ts";
+import { type FilmOperation, matches, type OperationPattern } from "../../film/operation-list.ts";
 import { isOfWorkload } from "./service-view.ts";
 
 /** A successful operation whose result is a number: a counter's value, or a record's offset. */
@@ -16,13 +16,18 @@ const waitUsMin = 100_000;
 /** The answer that ends a wait of this length stays for half as long, so that the next answers do not hide it. */
 const longWaitUs = 2_000_000;
 
-/** The answers to the operations named `op`, in the order of their arrival. */
-export function answersUntil(film: Film, nowUs: number, op: string, fromUs = nowUs - recentUs): readonly Answer[] {
+/** The answers to the operations that match, in the order of their arrival. */
+export function answersUntil(
+  film: Film,
+  nowUs: number,
+  pattern: OperationPattern,
+  fromUs = nowUs - recentUs,
+): readonly Answer[] {
   return film.operations
     .between(fromUs, nowUs)
     .flatMap((operation) => {
-      const { text, toUs, outcome } = operation;
-      if (outcome !== "ok" || toUs === null || toUs > nowUs || !text.startsWith(`${op} `)) return [];
+      const { toUs, outcome } = operation;
+      if (outcome !== "ok" || toUs === null || toUs > nowUs || !matches(operation, pattern)) return [];
       return { ...operation, toUs, result: resultOf(operation) };
     })
     .sort((one, other) => one.toUs - other.toUs);
@@ -33,8 +38,9 @@ export function formatWait({ fromUs, toUs }: Pick<Answer, "fromUs" | "toUs">): s
   return toUs - fromUs < waitUsMin ? `${((toUs - fromUs) / 1_000).toFixed(1)} ms` : seconds(toUs - fromUs);
 }
 
-export function resultOf({ text }: FilmOperation): number {
-  return Number(text.slice(text.lastIndexOf(" ")));
+/** `NaN` if the result is not a number. */
+export function resultOf({ result }: FilmOperation): number {
+  return typeof result === "number" ? result : Number.NaN;
 }
 
 /** The colour of a workload's client, and of what it has written. */
@@ -42,18 +48,18 @@ export function toneOfClient(client = ""): Tone {
   return isOfWorkload(client) ? variantOfNumber(Number(client.slice(1))) : 0;
 }
 
-/** The workload's clients, each with its last answer to an operation named `op`, or its wait, and its answered writes that are lost. */
+/** The workload's clients, each with its last answer to an operation that matches, or its wait, and its answered writes that are lost. */
 export function clientPanels(
   film: Film,
   nowUs: number,
-  op: string,
+  pattern: OperationPattern,
   wordsOf: (result: number) => string,
   hasLosses: boolean,
 ): readonly Machine[] {
   const recent = film.operations.between(nowUs - recentUs, nowUs);
   const losses = hasLosses ? Object.entries(film.summary.lost ?? {}) : [];
   return film.operations.clients.filter(isOfWorkload).map((name) => {
-    const own = recent.filter(({ client, text }) => client === name && text.startsWith(`${op} `));
+    const own = recent.filter((each) => each.client === name && matches(each, pattern));
     const open = own.find(({ toUs }) => toUs === null || toUs > nowUs);
     const awaited = own.find(({ fromUs, toUs }) => toUs && toUs - fromUs > longWaitUs && nowUs - toUs < longWaitUs / 2);
     const last = open ?? awaited ?? own.at(-1);

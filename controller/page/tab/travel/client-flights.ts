@@ -35,7 +35,7 @@ export function stretchedClientFlights(
 ): readonly Flight[] {
   const drawn = new Set<string>();
   const all = film.operations.between(nowUs - 3 * forUs, nowUs + forUs).flatMap((operation): readonly Flight[] => {
-    const { client, text, fromUs, toUs, outcome, board, entry } = operation;
+    const { client, op, fromUs, toUs, outcome, board, entry } = operation;
     const [panel, place] = [panelOf(client), film.placeOf(board)];
     const key = `${panel} ${Math.floor(fromUs / forUs)}`;
     if (panel === null || place === -1 || toUs === null || drawn.has(key)) return [];
@@ -49,7 +49,7 @@ export function stretchedClientFlights(
       from: panel,
       to: place,
       isReply: false,
-      name: text.replace(/ .*/s, ""),
+      name: op,
     };
     const answer = { ...leaving(answerUs), from: place, to: panel, isReply: true, name: "answer" };
     return outcome === "unknown" ? [request] : [request, answer];

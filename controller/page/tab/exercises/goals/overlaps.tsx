@@ -29,7 +29,7 @@ export function Overlaps({ player, branch: { film }, startUs }: RunProps & { rea
     return { label, from, to, mark: toUs === nowUs ? "chosen" : undefined, control };
   });
   const panels = clients.map(([name, verb]): Machine => {
-    const last = all.findLast(({ text, fromUs }) => text.startsWith(verb) && fromUs <= nowUs);
+    const last = all.findLast(({ op, fromUs }) => op === verb && fromUs <= nowUs);
     const texts =
       last === undefined ? ["a client", ""] : last.toUs > nowUs ? [`${verb}s x`, "waits"] : [wordsOf(last), "done"];
     return { name, kind: "client", lines: texts.map((text) => ({ text })) };
@@ -43,6 +43,6 @@ export function Overlaps({ player, branch: { film }, startUs }: RunProps & { rea
   );
 }
 
-function wordsOf({ text }: FilmOperation): string {
-  return text.replaceAll('"', "").replace("write x", "write x =");
+function wordsOf({ op, key, valueText, text }: FilmOperation): string {
+  return (op === "write" ? `write ${key} = ${valueText}` : text).replaceAll('"', "");
 }

@@ -146,7 +146,7 @@ export const exercisePlans: { readonly [Name in string]?: ExercisePlan } = {
       {
         task: "pi-1 keeps the rule: it has the only copy, so you wait. Now repeat this write with a Raft that confirms at once.",
         choices: () => [{ label: "Break the rule", mutant: "answers-before-commit" }],
-        isReached: (now) => now.lastAnswer("write").text.includes("2"),
+        isReached: (now) => now.lastAnswer({ op: "write" }).value === "2",
       },
       {
         task: "pi-1 has confirmed x = 2. What does the new leader answer?",
@@ -242,10 +242,10 @@ function ended({ film, nowUs }: FilmSearch) {
 
 /** Whether the read that ends now returns the value of a write that it overlaps; `null` if there is no such pair. */
 function readsNewValue({ film, nowUs }: FilmSearch): boolean | null {
-  const chosen = [...film.operations].find(({ toUs, text }) => toUs === nowUs && text.startsWith("read"));
-  const writes = film.operations.between(chosen?.fromUs ?? nowUs, nowUs).filter(({ text }) => text.startsWith("write"));
+  const chosen = [...film.operations].find(({ toUs, op }) => toUs === nowUs && op === "read");
+  const writes = film.operations.between(chosen?.fromUs ?? nowUs, nowUs).filter(({ op }) => op === "write");
   if (chosen === undefined || writes.length === 0) return null;
-  return writes.some(({ text }) => text.split(" ").at(-1) === chosen.text.split(" ").at(-1));
+  return writes.some(({ value }) => value === chosen.result);
 }
 
 /** Whether pi-1 is cut off, and another leader has committed its first entry. */
@@ -255,12 +255,12 @@ function isReplaced(now: FilmSearch): boolean {
 }
 
 function hasRead(now: FilmSearch): boolean {
-  return ended(now).some(({ text, outcome }) => text.startsWith("read") && outcome === "ok");
+  return ended(now).some(({ op, outcome }) => op === "read" && outcome === "ok");
 }
 
 /** Whether the latest accepted write is this client's. */
 function hasWritten(now: FilmSearch, client: string): boolean {
-  return ended(now).findLast(({ text, outcome }) => text.startsWith("cas") && outcome === "ok")?.client === client;
+  return ended(now).findLast(({ op, outcome }) => op === "cas" && outcome === "ok")?.client === client;
 }
 
 /** Whether answers are lost, and all clients have found a leader again. */

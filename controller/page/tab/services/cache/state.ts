@@ -21,7 +21,7 @@ export function cacheAt(film: Film, events: readonly CacheEvent[], nowUs: number
   const leader = latest !== undefined && latest.toUs > nowUs ? latest.board : null;
   const cutsUs = new Map(film.bench.boards.map(({ name }) => [name, cutOffSinceUs(film.spansOf(name), nowUs)]));
   const fromUs = Math.min(nowUs - recentUs, cutsUs.get(leader ?? "") ?? nowUs);
-  const increments = answersUntil(film, nowUs, "add", fromUs).map((answer): Increment => {
+  const increments = answersUntil(film, nowUs, { op: "add" }, fromUs).map((answer): Increment => {
     const isAlone = answer.fromUs >= (cutsUs.get(answer.board ?? "") ?? Number.POSITIVE_INFINITY);
     return { ...answer, fate: film.isLostAt(answer, nowUs) ? "lost" : isAlone ? "alone" : "answered" };
   });

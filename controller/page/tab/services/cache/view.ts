@@ -38,10 +38,10 @@ export const cacheView: ServiceView<CacheEvent> = {
         log: own.map(cellOf),
       };
     });
-    return [...boards, ...clientPanels(film, nowUs, "add", (result) => `got ${result}`, true)];
+    return [...boards, ...clientPanels(film, nowUs, { op: "add" }, (result) => `got ${result}`, true)];
   },
   flights(source, fromUs, toUs) {
-    const adds = source.film.operations.between(fromUs, toUs).filter(({ text }) => text.startsWith("add "));
+    const adds = source.film.operations.between(fromUs, toUs).filter(({ op }) => op === "add");
     const exchanges = adds.flatMap((add) => {
       const answer = { name: add.outcome === "ok" ? `answer ${resultOf(add)}` : "error", detail: "" };
       return exchangeFlights(source, add, { request: { name: "add 1", detail: "" }, answer });

@@ -1,5 +1,6 @@
 /** The locks at one moment: their holders, their queues, the clients that only believe to hold one, and the protected writes. */
 
+import { isList } from "../../../../../device/json.ts";
 import { groupBy } from "../../../../../device/lists.ts";
 import type {
   Claim,
@@ -74,7 +75,7 @@ export type ProtectedWrite = {
 /** The longest session timeout: a lock without a holder can be silent for so long. */
 const recentUs = 60_000_000;
 
-/** The recent writes, oldest first. The history has each as `cas till [2,3]`. */
+/** The recent writes, oldest first. The history has each as a `cas` with the value `[expected, new]`. */
 export function writesUntil(
   film: Film,
   events: readonly CoordinationEvent[],
@@ -82,9 +83,9 @@ export function writesUntil(
 ): readonly ProtectedWrite[] {
   let latest: { readonly value: number; readonly toUs: number } | null = null;
   return film.operations.between(nowUs - recentUs, nowUs).flatMap((operation) => {
-    const { client, text, fromUs, toUs, outcome } = operation;
-    const value = Number(/^cas \S+ \[\w+,(\d+)\]/.exec(text)?.[1]);
-    if (Number.isNaN(value)) return [];
+    const { client, op, fromUs, toUs, outcome } = operation;
+    const value = op === "cas" && isList(operation.value) ? operation.value[1] : null;
+    if (typeof value !== "number") return [];
     const write = { client, operation, value, overwrites: null };
     if (toUs === null || toUs > nowUs) return { ...write, outcome: "open" };
     if (outcome === "failed")

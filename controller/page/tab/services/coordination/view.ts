@@ -142,7 +142,7 @@ function workLine(
   const read = film.operations
     .between(write?.operation.toUs ?? 0, nowUs)
     .findLast((each) => each.client === client && each.outcome === "ok" && (each.toUs ?? 0) <= nowUs);
-  const next = read?.text.startsWith("read ") && write?.outcome !== "open" ? (resultOf(read) || 0) + 1 : null;
+  const next = read?.op === "read" && write?.outcome !== "open" ? (resultOf(read) || 0) + 1 : null;
   if (belief === "sleeps") return { text: next === null ? "sleeps" : `sleeps; next: ${next}` };
   if (belief === "holds" && next !== null) return { text: `works on ${next}` };
   if (write === undefined) return { text: "" };

@@ -28,7 +28,9 @@ function contradictionsIn(film: Film, events: readonly EventLogEvent[], isAcksAl
     const { roles, logs, highWatermark, commit } = partition ?? expect.unreachable();
     const end = logs.get(roles.leader ?? "")?.endOffset ?? 0;
     const ends = roles.isr.map((board) => logs.get(board)?.endOffset ?? 0);
-    const last = answersUntil(film, atUs, "send", atUs - 200_000).findLast(({ board }) => board === roles.leader);
+    const last = answersUntil(film, atUs, { op: "send" }, atUs - 200_000).findLast(
+      ({ board }) => board === roles.leader,
+    );
     const facts = {
       "a follower is ahead of its leader": Math.max(...ends) > end,
       "an in-sync replica is below the high watermark": Math.min(...ends) < (highWatermark ?? 0),

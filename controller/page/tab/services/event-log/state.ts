@@ -169,10 +169,7 @@ export class EventLogState {
       this.#add(next);
       this.#count += 1;
     }
-    const answers = groupBy(
-      film === undefined ? [] : answersUntil(film, atUs, "send"),
-      ({ text }) => text.split(" ")[1],
-    );
+    const answers = groupBy(film === undefined ? [] : answersUntil(film, atUs, { op: "send" }), ({ key }) => key);
     for (const partition of this.partitions.values()) {
       const log = showName(logOf(partition.roles.topic, partition.roles.partition));
       partition.align(answers.get(log) ?? [], isAcksAll(film));

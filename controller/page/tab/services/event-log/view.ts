@@ -6,6 +6,7 @@ import { count } from "../../../../base/words.ts";
 import { showName } from "../../../../check/history/history.ts";
 import type { Cell, Line } from "../../../cluster-view/model.ts";
 import type { Film } from "../../../film/film.ts";
+import { matches } from "../../../film/operation-list.ts";
 import { type Flight, usualFlightUs } from "../../travel/flight.ts";
 import { type Answer, answersUntil, clientPanels, recentUs, resultOf, toneOfClient } from "../answers.ts";
 import { exchangeFlights } from "../flights.ts";
@@ -53,7 +54,7 @@ export const eventLogView: ServiceView<EventLogEvent> = {
     const growths = growthsOf(events, key, fromUs - answerUs, toUs + answerUs);
     const storedUs = (board: string, afterUs: number, beforeUs: number) =>
       growths.find((each) => each.board === board && afterUs < each.atUs && each.atUs < beforeUs)?.atUs;
-    const sends = film.operations.between(fromUs, toUs).filter(({ text }) => text.startsWith(`${send} `));
+    const sends = film.operations.between(fromUs, toUs).filter((each) => matches(each, send));
     const exchanges = sends.flatMap((each) => {
       const answer = { name: each.outcome === "ok" ? `stored at ${resultOf(each)}` : "error", detail: "" };
       return exchangeFlights(source, each, { request: { name: "record", detail: "" }, answer, storedUs });
@@ -69,7 +70,7 @@ export const eventLogView: ServiceView<EventLogEvent> = {
   },
 };
 
-/** The partition's name in the state, and how its operations begin. */
+/** The partition's name in the state, and the pattern of its sends. */
 function shownAt(events: readonly EventLogEvent[], nowUs: number) {
   const topics = new Set<string>();
   for (const event of events) {
@@ -77,7 +78,7 @@ function shownAt(events: readonly EventLogEvent[], nowUs: number) {
     if (event.kind === "topicDeleted" && event.atUs <= nowUs) topics.delete(event.topic);
   }
   const topic = [...topics].at(-1) ?? "";
-  return { key: nameOf({ topic, partition: 0 }), send: `send ${showName(logOf(topic, 0))}` };
+  return { key: nameOf({ topic, partition: 0 }), send: { op: "send", key: showName(logOf(topic, 0)) } };
 }
 
 function noteOf(partition: PartitionNow, log: ReplicaLogEvent, nowUs: number): Line {
