@@ -31,7 +31,7 @@ const supporters = (run: FilmSearch): readonly string[] =>
     .messages({ kind: "vote", to: first(run), isGranted: true, fate: "arrived" }, cutUs)
     .flatMap(({ from, endUs }) => (endUs <= run.nowUs ? [from] : []));
 const follow = (run: FilmSearch, leader: string, boards: readonly string[]): boolean =>
-  boards.every((name) => name === leader || run.board(name).words === `follows ${leader}`);
+  boards.every((name) => name === leader || run.board(name).follows === leader);
 
 export const election: Story = {
   runs: {

@@ -105,7 +105,7 @@ export const preVote: Story = {
       act: { prompt: `Find out: plug the cable of ${follower} in.`, button: "Plug it in" },
       at: () => endUs,
       text: `${follower} has no higher term, and boards that have a leader ignore its question. So it just follows ${leader} again.`,
-      claims: (run) => ({ "it follows": run.board(follower).words === `follows ${leader}` }),
+      claims: (run) => ({ "it follows": run.board(follower).follows === leader }),
       spanUs: wholeUs,
     },
     {

@@ -81,7 +81,7 @@ export const repair: Story = {
       at: (run) => run.nextMessage(request).sentUs - 1,
       text: "pi-1 learns of term 3, and follows pi-3. Its log has not changed yet.",
       claims: (now) => ({
-        "it follows": now.board("pi-1").words === "follows pi-3",
+        "it follows": now.board("pi-1").follows === "pi-3",
         "its log is the same": hasTerms(now, "pi-1", 1, 1, 1),
       }),
       messages: [],

@@ -125,7 +125,7 @@ export const split: Story = {
     {
       title: "The shared board",
       text: "For a majority, pi-1 and pi-2 would need a third board, such as pi-3. But pi-3 is already part of the other majority: any two majorities share a board. This is called quorum intersection.",
-      claims: (now) => ({ "pi-3 follows pi-4": now.board("pi-3").words === "follows pi-4" }),
+      claims: (now) => ({ "pi-3 follows pi-4": now.board("pi-3").follows === "pi-4" }),
       focus: [...two, "pi-3"],
     },
     {
@@ -165,7 +165,7 @@ export const split: Story = {
       },
       at: (run) => run.when(areLogsSettled),
       text: "pi-1 and pi-2 see the higher term, and follow pi-4. The leader's log wins: they throw x = 2 away, and overwrite it with pi-4's entries.",
-      claims: (now) => ({ "both follow pi-4": two.every((board) => now.board(board).words === "follows pi-4") }),
+      claims: (now) => ({ "both follow pi-4": two.every((board) => now.board(board).follows === "pi-4") }),
       focus: two,
     },
     {

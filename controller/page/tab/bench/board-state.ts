@@ -11,6 +11,10 @@ export type BoardNow = {
   readonly words: string;
   /** Whether that is the leading role. */
   readonly leads: boolean;
+  /** Whether `words` has a role in a service. A board that is cut off may have none. */
+  readonly hasServiceRole: boolean;
+  /** The Raft leader that it follows; `null` unless it is a follower that reaches a majority, and its term has one leader. */
+  readonly follows: string | null;
   /** Its role in Raft, if `words` has that in a service. */
   readonly inRaft: string | null;
   /** Whether the board acts on a state of the cluster that no longer holds, or cannot reach a majority. */
@@ -42,10 +46,11 @@ export function boardAt({ bench, summary }: Film, board: number, atUs: number): 
     ? "believes it leads"
     : wordsOf(state === "candidate" && willWin ? { ...span, isCutOff: false } : span, leader, atUs);
   const isRunning = !["down", "paused", "unobserved"].includes(state);
-  const now = { state, term, isCutOff, isWrong: isReplaced || (isCutOff && isRunning) };
+  const follows = state === "follower" && !isCutOff && leaders.length === 1 ? leader : null;
+  const now = { state, term, follows, isCutOff, isWrong: isReplaced || (isCutOff && isRunning) };
   const role = isRunning ? serviceRoleAt(summary.boardRoles ?? [], bench.boards[board]?.name, own, atUs) : null;
   return role === null
-    ? { ...now, words, leads: state === "leader", inRaft: null }
+    ? { ...now, words, leads: state === "leader", hasServiceRole: false, inRaft: null }
     : { ...now, ...role, inRaft: words };
 }
 
@@ -67,9 +72,10 @@ function serviceRoleAt(
   const role = roleAt(atUs);
   if (role === undefined) return null;
   const cutUs = cutOffSinceUs(spans, atUs);
-  if (cutUs > atUs || role.leads) return { words: role.words, leads: role.leads };
+  if (cutUs > atUs || role.leads) return { words: role.words, leads: role.leads, hasServiceRole: true };
   // A board that is cut off does not learn of a new role.
-  return { words: roleAt(cutUs)?.afterCut ?? "is cut off", leads: false };
+  const afterCut = roleAt(cutUs)?.afterCut;
+  return { words: afterCut ?? "is cut off", leads: false, hasServiceRole: afterCut !== undefined };
 }
 
 /** Infinity for a board that reaches a majority. */

@@ -24,9 +24,9 @@ export const cacheView: ServiceView<CacheEvent> = {
     const { leader, increments } = cacheAt(film, events, nowUs);
     const boards = film.bench.boards.map(({ name }, place) => {
       const own = increments.filter(({ board }) => board === name).slice(-cellsMax);
-      const { isCutOff, inRaft, words, state } = boardAt(film, place, nowUs);
+      const { isCutOff, hasServiceRole, words, state } = boardAt(film, place, nowUs);
       const replica: Line = isCutOff
-        ? { text: inRaft === null || words === "is cut off" ? cutOffWords(film, name, nowUs) : words, look: "wrong" }
+        ? { text: hasServiceRole ? words : cutOffWords(film, name, nowUs), look: "wrong" }
         : { text: "cache replica" };
       // A board's memory is not recorded. It has its last copy, or what it has answered since.
       const [copy, last] = [copyAt(film, place, nowUs), own.at(-1)];
