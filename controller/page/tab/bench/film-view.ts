@@ -62,18 +62,18 @@ function withOwnCables(wiring: Wiring, own: readonly Cable[]): Wiring {
 
 /** A flight that has covered a share of its way. */
 export function messageOf({ boards, brokers }: Bench, flight: Flight, progress: number): Message {
-  const { name, detail, term, isReply, fate, isStretched = false } = flight;
+  const { name, detail, term, isReply, fate, isHeartbeat, isPreVote, isStretched = false } = flight;
   const nameOf = (party: Party): string => (typeof party === "number" ? (boards[party]?.name ?? "") : party);
   const [from, to] = [nameOf(flight.from), nameOf(flight.to)];
   const inbox = boards.find((board) => board.name === to)?.inbox;
-  const isSilent = name === "heartbeat" && isReply;
+  const isSilent = isHeartbeat && isReply;
   return {
     ...{ from, to, progress, isReply, isRoutine: isStretched },
     via: brokers.find((broker) => broker.name === inbox)?.node ?? to,
     label: isSilent ? "" : name,
     detail: isSilent ? "" : fate === "delayed" && progress < 1 ? "delayed" : detail,
     // A pre-vote names a term that no board has yet.
-    tone: `${name} ${detail}`.includes("pre-vote") ? 0 : term,
+    tone: isPreVote ? 0 : term,
     ...(!arrives(flight) && { loss: fate === "dropped" ? fate : "lost" }),
   };
 }

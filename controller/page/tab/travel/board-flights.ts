@@ -80,14 +80,14 @@ function labelOf(film: Film, message: FilmMessage): Label {
   const { kind, isReply, isGranted, entries, number } = message;
   switch (kind) {
     case "preVote":
-      return isReply ? label(isGranted ? "yes" : "no", "to pre-vote") : label("pre-vote?");
+      return { ...(isReply ? label(isGranted ? "yes" : "no", "to pre-vote") : label("pre-vote?")), isPreVote: true };
     case "vote":
       return isReply ? label(isGranted ? "yes" : "no") : label("vote?");
     case "append":
       if (!isReply) return withCargo("append", film, message);
       return number === 0 ? rejectionLabel(film, message) : indexed("stored", `up to ${number}`);
     case "heartbeat":
-      return isReply ? label("heartbeat", "reply") : withCargo("heartbeat", film, message);
+      return { ...(isReply ? label("heartbeat", "reply") : withCargo("heartbeat", film, message)), isHeartbeat: true };
     case "fetch":
       if (!isReply) return indexed("fetch", `after ${number}`);
       return withCargo(entries === 0 ? "no entry" : "entries", film, message);
@@ -98,10 +98,15 @@ function labelOf(film: Film, message: FilmMessage): Label {
     case "redirect":
       return label(kind);
     case "other":
-      return label(film.summary.messageTexts?.[number]?.split(" ", 1)[0] ?? (isReply ? "reply" : "request"));
+      return labelOfType(film.summary.messageTexts?.[number]?.split(" ", 1)[0] ?? (isReply ? "reply" : "request"));
     default:
       return kind satisfies never;
   }
+}
+
+/** A learner's program chooses its own message types, so only their names show what they are. */
+function labelOfType(type: string): Label {
+  return { ...label(type), isHeartbeat: type === "heartbeat", isPreVote: type.includes("pre-vote") };
 }
 
 /** A follower rejects the leader of its own term only if the previous entry does not match. */

@@ -10,6 +10,10 @@ export type Label = {
   readonly detail: string;
   /** Whether the detail is about indexes of the log. */
   readonly hasIndex?: true;
+  /** Whether it is a heartbeat or the reply to one. */
+  readonly isHeartbeat?: boolean;
+  /** Whether it is a pre-vote or the reply to one. */
+  readonly isPreVote?: boolean;
 };
 
 export type Flight = Label & {
@@ -61,10 +65,10 @@ export function progressOf(flight: Flight, nowUs: number): number {
 
 /** What a still picture shows of a period: for each receiver, the last message of the latest term, if possible no heartbeat. */
 export function summarize(flights: readonly Flight[]): readonly Flight[] {
-  const rank = ({ name, fate }: Flight): number => Number(name !== "heartbeat") + Number(fate === "dropped");
+  const rank = ({ isHeartbeat, fate }: Flight): number => Number(!isHeartbeat) + Number(fate === "dropped");
   const latest = Math.max(...flights.map(({ term }) => term));
   const ranked = flights
-    .filter(({ term, name, isReply }) => (term === 0 || term === latest) && !(name === "heartbeat" && isReply))
+    .filter(({ term, isHeartbeat, isReply }) => (term === 0 || term === latest) && !(isHeartbeat && isReply))
     .sort((one, other) => rank(one) - rank(other) || one.endUs - other.endUs);
   return [...new Map(ranked.map((flight) => [flight.to, flight])).values()];
 }
