@@ -33,7 +33,12 @@ export function describeConfiguration(configuration: Configuration): string {
 
 /** A message in compact form: sender, receiver, type and content. */
 export function describeMessage(message: Message): string {
-  return `${message.from}→${message.to} ${message.type} term ${message.term}${details(message)}`;
+  return `${message.from}→${message.to} ${describeContent(message)}`;
+}
+
+/** A message's type, term and details, without its sender and receiver. */
+export function describeContent(message: Message): string {
+  return `${message.type} term ${message.term}${details(message)}`;
 }
 
 /** A message's sender, receiver and type. */

@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
-import { describeMessage } from "../../../device/raft/describe.ts";
+import { describeContent } from "../../../device/raft/describe.ts";
 import type { Raft } from "../../../device/raft/index.ts";
 import type { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import type { MemoryDisk } from "../../../device/raft/scripted/memory-disk.ts";
@@ -67,7 +67,7 @@ export function raftLabel({ type = "", granted }: Body): string {
 /** A message of Adrift's Raft, as learners see it. */
 export function tracedOf(message: Message): TracedMessage {
   const { from, to } = message;
-  return { from, to, label: raftLabel(message), content: describeMessage(message).replace(/^\S+ /, "") };
+  return { from, to, label: raftLabel(message), content: describeContent(message) };
 }
 
 /** Pass the messages of the cluster to `onMessage`. */

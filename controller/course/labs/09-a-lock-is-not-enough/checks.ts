@@ -80,8 +80,8 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     byHand: { requestsAt, isTooEarly, judge: (run) => judge(run, isSumChecked) },
     narrator,
     panelOf(world, id) {
-      const label = world.peek(id, { type: "view" })?.["deed"]?.label ?? "";
-      return lined(/^-?\d/.test(label) ? `balance ${label}` : label);
+      const { label = "", isBalance = false } = world.peek(id, { type: "view" })?.["deed"] ?? {};
+      return lined(isBalance ? `balance ${label}` : label);
     },
     placeOfView: ({ now }) => now["place"] ?? null,
   });
@@ -204,11 +204,11 @@ function startClient(node: Node): Handlers {
 /** Wraps the learner's store in message handlers, and records what it does. */
 function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
   const store = withFunctions(functionOf<(node: Node) => Store>(learner, "default")(node), ["read", "write"]);
-  let deed: (Deed & { readonly number: number }) | null = null;
+  let deed: (Deed & { readonly number: number; readonly isBalance: boolean }) | null = null;
   let place: string | null = null;
 
-  function note(label: string, text: string): void {
-    deed = { label, text, number: (deed?.number ?? 0) + 1 };
+  function note(label: string, text: string, { isBalance = false } = {}): void {
+    deed = { label, text, isBalance, number: (deed?.number ?? 0) + 1 };
     place = isShown ? learner.lineOf() : null;
   }
 
@@ -234,7 +234,7 @@ function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
       if (typeof isTaken !== "boolean") {
         throw new LearnerMistake("`write` must return `true`, or `false` to refuse.");
       }
-      if (isTaken) note(`${balance}`, `accepts the balance ${balance} from ${src}`);
+      if (isTaken) note(`${balance}`, `accepts the balance ${balance} from ${src}`, { isBalance: true });
       else note("refuses", `refuses ${src}'s write of ${balance}`);
       const answer: Answer = { type: "answer", op: "write", token, balance: isTaken ? balance : null, amount };
       node.send(src, answer);
