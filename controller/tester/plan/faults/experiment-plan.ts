@@ -14,7 +14,7 @@ import type { Planner } from "../../../experiment/separation.ts";
 import { type Lack, Targets } from "../../../experiment/targets.ts";
 import { predates, type RunSettings } from "../settings.ts";
 import type { IdleFault } from "./kinds.ts";
-import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
+import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
 
 /** The bench on which faults are planned, and the injector that tracks them. */
@@ -46,7 +46,7 @@ export class ExperimentPlan implements FaultPlan {
     return this.#agenda.endUs;
   }
 
-  take({ leader }: TestRunView): FaultChange | null {
+  take({ leader }: RunView): FaultChange | null {
     const boards = this.#planning.bench.boards.map(({ name }) => name);
     const view = { boards, leader, voters: boards };
     const { step, wait } = this.#agenda.take((occurrence) => this.#lackOf(occurrence, view));

@@ -23,7 +23,7 @@ import { type Cast, type CastFault, castFault } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
 import { type DrawnEntry, type IdleFault, type NodeFaultKind, survivableFaultKinds } from "./kinds.ts";
-import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
+import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { assumedTried, firstCalm, scenesInOrder, turnOf } from "./scene-order.ts";
 import type { FaultGroup, Moment, Shape } from "./scenes.ts";
 import { type Awaited, ServiceWatch } from "./service-watch.ts";
@@ -31,7 +31,7 @@ import { type Awaited, ServiceWatch } from "./service-watch.ts";
 type PlannedChange = {
   atUs: number;
   readonly awaits: Awaited | undefined;
-  make(view: TestRunView, atUs: number): FaultChange | null;
+  make(view: RunView, atUs: number): FaultChange | null;
 };
 
 const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", election: "election", service: "answer" };
@@ -110,7 +110,7 @@ export class Nemesis implements FaultPlan {
     return this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
   }
 
-  take(view: TestRunView): FaultChange | null {
+  take(view: RunView): FaultChange | null {
     const [change] = this.#changes;
     const awaited = change === undefined ? "service" : change.awaits;
     const isEarly = change === undefined && view.isSettling === true;
@@ -126,7 +126,7 @@ export class Nemesis implements FaultPlan {
     return null;
   }
 
-  #beginScene({ leader, startUpUs = 0 }: TestRunView): void {
+  #beginScene({ leader, startUpUs = 0 }: RunView): void {
     // A crash loop takes about three start-ups, and must leave half of the run to other scenes.
     this.#startUpUs = Math.min(startUpUs, this.endUs / 6);
     const { hasAllFaults, network, faultIntervalUs } = this.#settings;
@@ -167,7 +167,7 @@ export class Nemesis implements FaultPlan {
   #addWrites(beginUs: number, endUs: number): void {
     let endPeriod: EndPeriod | undefined;
     for (const isOn of [true, false]) {
-      const make = ({ writeApart }: TestRunView, atUs: number): null => {
+      const make = ({ writeApart }: RunView, atUs: number): null => {
         writeApart?.(isOn);
         if (isOn) endPeriod = this.#record.newKeys(atUs);
         else endPeriod?.(atUs);
@@ -178,19 +178,14 @@ export class Nemesis implements FaultPlan {
   }
 
   /** @param castAtBegin Chooses the nodes, which may depend on an election within the scene. */
-  #add(
-    shape: Shape,
-    beginUs: number,
-    endUs: number,
-    castAtBegin: (view: TestRunView, atUs: number) => CastFault,
-  ): void {
+  #add(shape: Shape, beginUs: number, endUs: number, castAtBegin: (view: RunView, atUs: number) => CastFault): void {
     const { kind, moment, awaitsFailover, writesFrom } = shape;
     const id = ++this.#ids;
     const occurrenceOf = (fault: Fault): Occurrence => ({ id: ++this.#ids, fault, times: 0, beginUs, endUs, line: 0 });
     let occurrences: readonly Occurrence[] = [];
     let undoings: readonly Occurrence[] = [];
     let endPeriod: EndPeriod | undefined;
-    const begin = (view: TestRunView, atUs: number): FaultChange | null => {
+    const begin = (view: RunView, atUs: number): FaultChange | null => {
       // Waits may have pushed it to the end, where it would count as tried without any effect.
       if (atUs >= this.endUs && this.#settings.storedFormat !== 6) return null;
       const { faults, undoing, text, endText, hit = [] } = castAtBegin(view, atUs);
@@ -200,7 +195,7 @@ export class Nemesis implements FaultPlan {
       this.#watch.hit.set(id, hit);
       return { id, actions: this.#perform("begin", occurrences), begins: { kind, text, endText }, ends: false };
     };
-    const end = (_view: TestRunView, atUs: number): FaultChange | null => {
+    const end = (_view: RunView, atUs: number): FaultChange | null => {
       if (!this.#watch.hit.delete(id)) return null;
       endPeriod?.(atUs);
       const actions = [...this.#perform("end", occurrences), ...this.#perform("begin", undoings)];

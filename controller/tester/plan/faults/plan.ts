@@ -4,7 +4,7 @@ import type { BenchAction } from "../../../base/bench-action.ts";
 import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";
 
 /** What a plan can know of the running nodes, and ask of their clients. */
-export type TestRunView = {
+export type RunView = {
   /** By the nodes' own reports. */
   readonly leader: string | null;
   /** How many requests have succeeded at each node. */
@@ -37,5 +37,5 @@ export type FaultPlan = {
   /** What `--nemesis` has done so far. */
   readonly drawn?: readonly DrawnEntry[];
   /** The change that is due; `null` while a fault waits. */
-  take(view: TestRunView): FaultChange | null;
+  take(view: RunView): FaultChange | null;
 };

@@ -7,13 +7,13 @@ import { withNames } from "../../../experiment/file/target.ts";
 import { type Occurrence, planOccurrences, stepsOf } from "../../../experiment/schedule.ts";
 import type { RunSettings } from "../settings.ts";
 import type { IdleFault } from "./kinds.ts";
-import type { FaultChange, FaultPlan, TestRunView } from "./plan.ts";
+import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { undoneJumpText, wordsOf } from "./words.ts";
 
 type Cue = { readonly atUs: number } & (
   | { readonly leader: string }
   | { readonly writesApart: boolean }
-  | { make(view: TestRunView): FaultChange | null }
+  | { make(view: RunView): FaultChange | null }
 );
 
 /** The wait for a leader, and for the end of an adapter's fault. The limit is for the whole run. */
@@ -54,7 +54,7 @@ export class RecordedPlan implements FaultPlan {
     return this.#settings.durationUs + this.#waitedUs;
   }
 
-  take(view: TestRunView): FaultChange | null {
+  take(view: RunView): FaultChange | null {
     const cue = this.#cues.shift();
     if (cue === undefined) return null;
     if ("make" in cue) return cue.make(view);
@@ -66,7 +66,7 @@ export class RecordedPlan implements FaultPlan {
     return null;
   }
 
-  #mustWait({ leader, isSettling = false }: TestRunView): boolean {
+  #mustWait({ leader, isSettling = false }: RunView): boolean {
     return (leader === null || isSettling) && this.#settings.network !== undefined && this.#waitedUs < leaderWait.usMax;
   }
 

@@ -1,7 +1,7 @@
 /** Decides from the nodes' answers and reports whether a change of `--nemesis` must still wait. */
 
 import type { RunSettings } from "../settings.ts";
-import type { TestRunView } from "./plan.ts";
+import type { RunView } from "./plan.ts";
 
 /**
  * `service`: a change shows little if no write was acknowledged just before it, and no read has looked for the last one's damage.
@@ -24,7 +24,7 @@ export class ServiceWatch {
   readonly #settings: RunSettings;
   readonly #nodes: readonly string[];
   /** The last change, and each node's successes at its time; `null` before the first. */
-  #last: { readonly atUs: number; readonly successes: TestRunView["successes"] } | null = null;
+  #last: { readonly atUs: number; readonly successes: RunView["successes"] } | null = null;
   #successesNeeded: number = serving.min;
   /** Each failover that did not come shortens the wait for the next, since some systems have none. */
   #missedFailovers = 0;
@@ -35,7 +35,7 @@ export class ServiceWatch {
   }
 
   /** Call at each change. */
-  note(atUs: number, view: TestRunView): void {
+  note(atUs: number, view: RunView): void {
     if (this.#last === null) {
       const usual = (this.#newSuccesses(this.#nodes, view) * serving.us) / atUs;
       this.#successesNeeded = Math.min(Math.max(usual, serving.min), serving.max);
@@ -43,7 +43,7 @@ export class ServiceWatch {
     this.#last = { atUs, successes: new Map(view.successes) };
   }
 
-  mustWait(awaited: Awaited, atUs: number, view: TestRunView): boolean {
+  mustWait(awaited: Awaited, atUs: number, view: RunView): boolean {
     const { hasAllFaults = false, storedFormat, faultIntervalUs, durationUs } = this.#settings;
     const hit = storedFormat === 6 ? [] : [...this.hit.values()].flat();
     const spared = this.#nodes.filter((node) => !hit.includes(node));
@@ -63,7 +63,7 @@ export class ServiceWatch {
     return false;
   }
 
-  #newSuccesses(nodes: readonly string[], { successes }: TestRunView): number {
+  #newSuccesses(nodes: readonly string[], { successes }: RunView): number {
     return nodes.reduce((sum, node) => sum + (successes.get(node) ?? 0) - (this.#last?.successes.get(node) ?? 0), 0);
   }
 }

@@ -7,7 +7,7 @@ import { faultActions } from "../../../experiment/planner/fault-actions.ts";
 import { ExperimentPlan } from "../../plan/faults/experiment-plan.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
-import type { FaultChange, FaultPlan, TestRunView } from "../../plan/faults/plan.ts";
+import type { FaultChange, FaultPlan, RunView } from "../../plan/faults/plan.ts";
 import { RecordedPlan } from "../../plan/faults/recorded-plan.ts";
 import { predates, type RunSettings } from "../../plan/settings.ts";
 import type { Executor } from "./executor.ts";
@@ -43,7 +43,7 @@ export class SimulatedFaults {
   }
 
   /** Begins the plan now. Returns when it ends. */
-  begin(view: () => TestRunView): number {
+  begin(view: () => RunView): number {
     const plan = this.plan;
     const { queue, nowUs } = this.#world;
     this.#zeroUs = nowUs;
@@ -56,7 +56,7 @@ export class SimulatedFaults {
     return nowUs + plan.endUs;
   }
 
-  #follow(view: () => TestRunView): void {
+  #follow(view: () => RunView): void {
     const { nextUs } = this.plan;
     if (nextUs === null) return;
     const { queue } = this.#world;
