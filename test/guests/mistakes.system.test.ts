@@ -79,4 +79,17 @@ describe.skipIf(lacks(...homeParts))("mistakes with one Pi, in a cluster that mu
     await home.type(`${adopt} pi@three.local --set-aside`);
     await expectValue("later");
   });
+
+  test("a Pi whose log lacks its boot record is refused", async () => {
+    await three.sh("systemctl stop adrift; mv /var/lib/adrift/log/boot /root");
+    await expectRefusal(`${adopt} pi@three.local`, "boot: the file is missing");
+    await three.sh("mv /root/boot /var/lib/adrift/log; systemctl start adrift");
+  });
+
+  test("a Pi that was uninstalled is not said to have other keys", async () => {
+    await home.type(`${adopt} --remove pi@three.local --keep-members`);
+    expect((await home.attempt("adrift doctor")).screen).not.toMatch(/other\s+keys/);
+    await home.type(`${adopt} pi@three.local`);
+    await expectValue("later");
+  });
 });

@@ -6,6 +6,7 @@
  *     BOARD.known_hosts   its public part, with the card's user as the comment; exists from the first card on
  *
  * An adopted board keeps its own host keys. Its `BOARD.known_hosts` lists them, and its port in a line `# port N`.
+ * A line `# uninstalled` says that it no longer has the login.
  */
 
 import { mkdirSync } from "node:fs";
@@ -70,6 +71,18 @@ export function recordAdoptedLogin(folder: string, board: string, hostKeys: read
   const lines = hostKeys.map((key) => `${board} ${key} ${adminUser}\n`);
   replaceFile(path, `${lines.join("")}# port ${port}\n`, 0o644);
   leaveToOwner(folder, [path]);
+}
+
+/** Records that an adopted board has lost its login by an uninstallation, until it is adopted again. */
+export function recordUninstalled(folder: string, board: string): void {
+  const path = pathOf(folder, `${board}.known_hosts`);
+  replaceFile(path, `${readTextFileOrNull(path) ?? ""}# uninstalled\n`, 0o644);
+  leaveToOwner(folder, [path]);
+}
+
+/** Whether `recordUninstalled` was the last record of a board. */
+export function isUninstalled(folder: string, board: string): boolean {
+  return /^# uninstalled$/m.test(readTextFileOrNull(pathOf(folder, `${board}.known_hosts`)) ?? "");
 }
 
 /** The recorded host keys of a board, each as its type and its Base64 text. */

@@ -6,7 +6,7 @@ import { type BoardRow, isLeading } from "../cluster/board-table.ts";
 import { CutterFailure } from "../cutters/cutter.ts";
 import { openHost } from "../cutters/hosts/command-host.ts";
 import { sessionOverSsh } from "../cutters/hosts/ssh.ts";
-import { findSshLogin } from "../keys/ssh-logins.ts";
+import { findSshLogin, isUninstalled } from "../keys/ssh-logins.ts";
 import type { Rack } from "./find-rack.ts";
 
 type RackFolder = Pick<Rack, "bench" | "folder">;
@@ -31,7 +31,7 @@ export function withLoginsTried<Row extends Pick<BoardRow, "board" | "presence" 
 export async function rejectsLogin({ bench, folder }: RackFolder, board: string): Promise<boolean> {
   const host = bench.boards.find(({ name }) => name === board)?.address ?? null;
   const login = findSshLogin(folder, board);
-  if (host === null || login === null || !existsSync(login.identityFile)) return false;
+  if (host === null || login === null || !existsSync(login.identityFile) || isUninstalled(folder, board)) return false;
   try {
     // A shared connection may have been opened with another folder's key.
     const command = sessionOverSsh({ kind: "ssh", host, user: null, login }, ["true"]);

@@ -35,9 +35,10 @@ export function showAdoption(shell: Shell, plan: Plan, request: AdoptionRequest)
   const { bench, steps } = plan;
   const adoptions = steps.filter((step) => step.kind === "install");
   const addressOf = (board: string): string => bench.boards.find(({ name }) => name === board)?.address ?? "";
-  out.write(`Boards of the bench ${bench.name}:\n`);
-  for (const { machine, board, role } of adoptions) {
-    out.write(`  ${printable(machine.login)} → ${board}, at ${addressOf(board)}: ${roles[role]}\n`);
+  out.write(`Boards of the bench "${bench.name}":\n`);
+  for (const { machine, board, role, setsAside } of adoptions) {
+    const change = `${setsAside ? "sets its data aside, " : ""}${roles[role]}`;
+    out.write(`  ${printable(machine.login)} → ${board}, at ${addressOf(board)}: ${change}\n`);
     showDetails(shell, [...(plan.changes.get(board) ?? []), `Node: ${request.node ?? nodeOf(machine)}`]);
   }
   showConfigured(shell, plan);

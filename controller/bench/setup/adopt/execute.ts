@@ -15,6 +15,8 @@ import { ignorePrivateFolders } from "../../keys/git-ignore.ts";
 import { fillKeyFolder } from "../../keys/key-folder.ts";
 import { renewKeys } from "../../keys/renewal.ts";
 import { rosterOf } from "../../keys/roster.ts";
+import { recordUninstalled } from "../../keys/ssh-logins.ts";
+import { rejectsLogin } from "../../running/rejected-login.ts";
 import { recordPath } from "../cards/card-record.ts";
 import { BoardProgram } from "../deploy/board-program.ts";
 import { awaitReturn, awaitTurn } from "../deploy/deploy.ts";
@@ -94,8 +96,7 @@ async function take(step: Step<ConnectedMachine>, executor: Executor): Promise<v
     case "dismiss":
       return await withCluster(executor, (change) => removeMembers(change, step.removal, isInterrupted));
     case "uninstall":
-      await runInstaller(step.machine.session, "remove");
-      return executor.log(`${printable(step.machine.login)}: uninstalled`);
+      return await uninstall(step, executor);
     default:
       return step satisfies never;
   }
@@ -177,6 +178,17 @@ async function checkLogins({ boards }: StepOf<"checkLogins">, hosts: Hosts): Pro
   if (problems.length === 0) return;
   const lines = problems.map(({ where, what, advice }) => printable(`${where}: ${what}. ${advice}`));
   throw new BenchFailure(`The boards run, but the bench's login does not work.\n${lines.join("\n")}`);
+}
+
+/** A board that rejects the bench's login would seem to have other keys. It may be on another machine, if this one is a copy. */
+async function uninstall({ machine }: StepOf<"uninstall">, executor: Executor): Promise<void> {
+  const board = machine.settings?.configuration.board;
+  const hadLogin = board !== undefined && !(await rejectsLogin(executor, board));
+  await runInstaller(machine.session, "remove");
+  if (hadLogin && (await rejectsLogin(executor, board))) {
+    await inFolder(executor, () => recordUninstalled(executor.folder, board));
+  }
+  executor.log(`${printable(machine.login)}: uninstalled`);
 }
 
 async function admit({ boards, isOptional }: StepOf<"admit">, executor: Executor): Promise<void> {

@@ -1,7 +1,14 @@
 import { expect, test } from "vitest";
 import { judgeNetwork, openingAdvice, type Probed, type Trial } from "./firewall.ts";
 
-const one: Probed = { board: "one", login: "pi@one", addresses: ["10.0.0.1"], dropsMdns: false, rules: "tool=ufw" };
+const one: Probed = {
+  board: "one",
+  login: "pi@one",
+  host: "one.local",
+  addresses: ["10.0.0.1"],
+  dropsMdns: false,
+  rules: "tool=ufw",
+};
 const open: Trial = {
   ...{ node: "one", host: "one.local", port: 8883, isBroker: true },
   ...{ from: null, address: "10.0.0.1", isOpen: true },
@@ -19,6 +26,12 @@ test.each<[Partial<Trial>, string]>([
 ])("given a broker that only this computer reaches (%j), then the cause is an obstacle", (changes, text) => {
   const findings = judgeNetwork([one], [open, closed(changes)]);
   expect(findings).toEqual({ obstacles: [expect.stringContaining(text)], warnings: [] });
+});
+
+test("given a name that still leads to an earlier machine, then no firewall is blamed", () => {
+  const stale = closed({ from: null, address: "10.0.0.9" });
+  const { obstacles } = judgeNetwork([{ ...one, host: "10.0.0.1" }], [stale]);
+  expect(obstacles).toEqual([expect.stringContaining("resolves to the wrong address 10.0.0.9")]);
 });
 
 test("a port for clients, which the owner may have closed on purpose, and mDNS are only a warning", () => {

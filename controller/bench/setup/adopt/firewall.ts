@@ -25,7 +25,7 @@ export type Service = Endpoint & { readonly node: string; readonly isBroker: boo
 export type Trial = Service & Attempt & { readonly from: string | null };
 
 /** A machine whose ports are known to listen. `rules` is the output of `rulesScript`. */
-export type Probed = Pick<ConnectedMachine, "login" | "addresses"> & {
+export type Probed = Pick<ConnectedMachine, "login" | "host" | "addresses"> & {
   readonly board: string;
   readonly dropsMdns: boolean;
   readonly rules: string;
@@ -59,9 +59,10 @@ export async function checkNetwork(bench: Bench, named: Named, folder: string): 
     whileListening(named, services, () => tryServices(named, members, services)),
     Promise.all([...members].map(([board, run]) => probeMember(board, run, services))),
   ]).finally(() => hosts.close());
-  const machines = [...named].map(async ([board, { login, addresses, session }]) => ({
+  const machines = [...named].map(async ([board, { login, host, addresses, session }]) => ({
     board,
     login,
+    host,
     addresses,
     dropsMdns: usesMdns && (await dropsMdns(runIn(session))),
     rules: await session.runAsRoot(["sh", "-c", rulesScript]),
@@ -91,7 +92,7 @@ export function judgeNetwork(machines: readonly Probed[], trials: readonly Trial
     const own = failed.filter(({ node }) => node === machine.board);
     // Behind a port forwarding, the address that leads to a machine is not its own.
     const isReached = (address: string): boolean =>
-      machine.addresses.includes(address) || address === addressFromHere(machine.board, trials);
+      machine.addresses.includes(address) || address === addressFromHere(machine, trials);
     const blocked = own.filter(({ address }) => address !== null && isReached(address));
     const misled = own.filter((trial) => !blocked.includes(trial));
     const firewall = firewallText(machine, blocked);
@@ -192,9 +193,9 @@ async function tryFrom(from: string, run: Run, services: readonly Service[]): Pr
 async function probeMember(board: string, run: Run, services: readonly Service[]): Promise<readonly Probed[]> {
   const own = services.filter(({ node }) => node === board).map(({ port }) => ({ host: "127.0.0.1", port }));
   if (!(await dialFrom(run, own)).some(({ isOpen }) => isOpen)) return [];
-  return [
-    { board, login: board, addresses: [], dropsMdns: false, rules: await run(asRoot(["sh", "-c", rulesScript])) },
-  ];
+  const host = services.find(({ node }) => node === board)?.host ?? "";
+  const rules = await run(asRoot(["sh", "-c", rulesScript]));
+  return [{ board, login: board, host, addresses: [], dropsMdns: false, rules }];
 }
 
 function runIn(session: Session): Run {
@@ -243,8 +244,10 @@ function nameTexts(trials: readonly Trial[]): readonly string[] {
   });
 }
 
-function addressFromHere(board: string, trials: readonly Trial[]): string | null {
-  return trials.find(({ node, from }) => node === board && from === null)?.address ?? null;
+/** Another name than that of the login may be in a cache, with the address of an earlier machine. */
+function addressFromHere({ board, host }: Probed, trials: readonly Trial[]): string | null {
+  const own = trials.filter(({ node, from }) => node === board && from === null);
+  return own.find((trial) => trial.host === host || isIPv4(trial.host))?.address ?? null;
 }
 
 /** The family, table and name of each chain that filters incoming IPv4 packets. The cutter's own table blocks no port. */

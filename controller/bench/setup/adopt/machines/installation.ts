@@ -117,8 +117,11 @@ function identifyData(output: Readonly<Record<keyof typeof commands, readonly st
   if (names.some((name) => name.startsWith(incomingPrefix))) {
     return { kind: "unreadable", reason: "a restore or recovery was interrupted there, and must be repeated" };
   }
-  return identifyLog(logNames, (file) => {
+  const log = identifyLog(logNames, (file) => {
     const lines = file === bootFile ? bootRecord : lastSegment;
     return lines.length === 0 ? null : Buffer.from(lines.join(""), "base64");
   });
+  // Its segments name their owner, but a board does not start without this file.
+  const lacksBoot = log.kind === "known" && !logNames.includes(bootFile);
+  return lacksBoot ? { kind: "unreadable", reason: `${bootFile}: the file is missing` } : log;
 }

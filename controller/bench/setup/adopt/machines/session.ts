@@ -239,7 +239,7 @@ export class Session {
     const result = this.#exchange(script, ([sum = "", ...fields]) => {
       if (sum !== lastSum) progress.advances();
       lastSum = sum;
-      wait = waitOf(fields);
+      wait = waitOf(fields) ?? wait;
     });
     if (!this.#isLoggedIn) await this.#awaitLogin(result);
     progress.advances();
@@ -309,8 +309,9 @@ export class Session {
   }
 }
 
-/** Explains the fields of a report of the watcher. */
-function waitOf([program, line, cause]: readonly string[]): Wait {
+/** Explains the fields of a report of the watcher; `null` if the program ended while the watcher looked at it. */
+function waitOf([program, line, cause]: readonly string[]): Wait | null {
+  if (!line) return null;
   if (program === "flock") {
     const what = `another installation of Adrift, which holds the lock (${cause})`;
     return { what, advice: "Let that process finish, or end it." };

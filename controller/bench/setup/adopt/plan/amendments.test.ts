@@ -87,7 +87,7 @@ test("the plan lists what changes on each Pi, and asks about a closed port and a
 
 test("another replication is refused for only some boards", () => {
   rack.folder.text += "raft: { replication: pull }\n";
-  expect(() => rack.plan([one, two])).toThrow("three uses the other one");
+  expect(() => rack.plan([one, two])).toThrow(/three uses "pu(sh|ll)"/);
 });
 
 test("a Pi that lowers the cluster's quota is named, and one that cannot hold the state is refused", () => {

@@ -24,7 +24,7 @@ export function planNewKeys(observed: Observed, matches: Matches): KeyPlan {
   if (2 * voters.filter((board) => left.includes(board)).length >= voters.length) {
     refuse([`New keys need a majority of the boards. Name ${listed(left)} too, or a new machine for each dead one.`]);
   }
-  const handOut = clients.length === 0 ? "" : ` Hand out the new ones of ${listed(clients)}.`;
+  const handOut = clients.length === 0 ? "" : ` Hand out the new client keys: ${clients.join(", ")}.`;
   return {
     createsAuthority,
     losses: [

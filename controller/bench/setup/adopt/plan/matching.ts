@@ -68,9 +68,11 @@ export function matchBoards<M extends Machine>(
 export function unmeantReplacements({ observed, adoptions }: Draft, mayReplace: boolean): readonly string[] {
   const named = adoptions.map(({ board }) => board);
   if (mayReplace || namesWholeCluster(observed, named)) return [];
-  return adoptions.flatMap(({ machine, board, role }) => {
-    if (role !== "replaces" || machine.data !== "none" || isMachineOf(machine, board, observed)) return [];
-    return `${machine.login}: It has the host name of ${board}, but is not known as that board. If ${board} is only off, start it, and rename this machine. If it is dead, add --replace.`;
+  return adoptions.flatMap(({ machine, board, role, setsAside }) => {
+    if (role !== "replaces" || machine.data !== "none" || hasIpOf(machine, board, observed)) return [];
+    // The user has then already given up the data that the board had there.
+    if (setsAside && hasHostKeyOf(machine, board, observed)) return [];
+    return `${machine.login}: It has the host name of ${board}, but not its data. If ${board} is another machine that is only off, start it, and rename this one. If that data is gone, add --replace.`;
   });
 }
 
@@ -100,15 +102,18 @@ function namesWholeCluster({ machines, bench, cluster }: Observed, named: readon
   return hasMember && bench.boards.every(({ name }) => named.includes(name) || isSilent(cluster, name));
 }
 
-/** Whether a machine without data has the board's IP address, or is the one that has run it at its address. */
-function isMachineOf(machine: Machine, name: string, { bench, hostKeys }: Observed): boolean {
+/** Whether a machine has the board's IP address. Its host name, host keys and settings prove nothing, since a copied card has them too. */
+function hasIpOf(machine: Machine, name: string, { bench }: Observed): boolean {
   const board = bench.boards.find((each) => each.name === name);
-  if (board === undefined || !keepsAddress(machine, board)) return false;
-  const hasHostKey = hostKeys.get(name)?.some((key) => machine.hostKeys.includes(key)) === true;
-  return isIP(board.address ?? "") !== 0 || hasHostKey || wasInstalledAs(machine, name);
+  return board !== undefined && isIP(board.address ?? "") !== 0 && isAt(machine, board);
 }
 
-function isAt({ host, addresses }: Machine, { address }: Board): boolean {
+function hasHostKeyOf({ hostKeys }: Machine, board: string, observed: Observed): boolean {
+  return observed.hostKeys.get(board)?.some((key) => hostKeys.includes(key)) === true;
+}
+
+/** Whether a board's address leads to this machine. */
+export function isAt({ host, addresses }: Machine, { address }: Board): boolean {
   return [host, ...addresses].includes(address?.toLowerCase() ?? "");
 }
 

@@ -63,7 +63,10 @@ describe("given a recovered Pi, and former boards that are off", () => {
   test("when it has moved, then the user must declare them dead", () => {
     three.host = "192.0.2.3";
     expect(() => rack.plan([three])).toThrow(/no answer from one and two.*--replace/);
-    expect(rack.plan([three], { replace: true }).losses).toEqual([expect.stringContaining("stop when they meet it")]);
+    const { losses, afterwards } = rack.plan([three], { replace: true });
+    expect(losses).toEqual([expect.stringContaining("stop when they meet it")]);
+    expect(afterwards.join()).toContain("three may have been recovered without one and two");
+    expect(afterwards.join()).not.toContain("Bring them back");
   });
 
   test("when they return, then they are refused, and may join without their data", () => {
@@ -153,8 +156,13 @@ describe("given a board that is off", () => {
     expect(installs(rack.plan([namesake], { replace: true }))).toMatchObject([{ board: "two", role: "replaces" }]);
   });
 
-  test("when it returns without its data, then it needs no option", () => {
-    rack.pis.push(Object.assign(two, noData));
-    expect(installs(rack.plan([two]))).toMatchObject([{ board: "two", role: "replaces" }]);
+  test("then an emptied copy of its card at its address replaces it only with --replace", () => {
+    const copy = Object.assign(rack.plugInCopy(two, two.host), noData);
+    expect(() => rack.plan([copy])).toThrow(/has the host name of two.*--replace/);
+    expect(installs(rack.plan([copy], { replace: true }))).toMatchObject([{ board: "two", role: "replaces" }]);
+  });
+
+  test("then the removal of a copy of its card does not remove that member", () => {
+    expect(() => rack.planRemoval([rack.plugInCopy(two, "192.0.2.4")])).toThrow(/may be a copy.*--keep-members/);
   });
 });

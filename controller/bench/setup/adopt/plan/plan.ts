@@ -180,7 +180,7 @@ function threatsToQuorum(draft: Draft): readonly string[] {
   const [[board] = []] = unlike;
   if (board !== undefined) {
     return [
-      `${file} has the replication "${replication}", but ${board} uses the other one. Correct that file, or name all boards.`,
+      `${file} has the replication "${replication}", but ${board} uses "${replication === "push" ? "pull" : "push"}". Correct that file, or name all boards.`,
     ];
   }
   const replaced = replacedBoards(draft);

@@ -92,6 +92,11 @@ export function whyNoVotes(draft: Draft, { missing }: Bootstrap, hasNewKeys: boo
   if (separate.length > 0 && (hasNewKeys || hasGrown || observed.cluster.statuses.size === 0)) {
     return `Start or restart the broker on ${listed(separate)}, with the bench's file and the keys of this folder.`;
   }
+  const restored = adoptions.find(({ machine }) => machine.founding?.lineage !== undefined)?.board;
+  // The bench's file does not show which boards a recovery has left out.
+  if (restored !== undefined && memberIdOf(observed.cluster, restored) === null && others.length > 0) {
+    return `${restored} may have been recovered without ${listed(others)}. Before you start them, check "${benchCommand("status")}".`;
+  }
   const able = [
     ...adoptions.filter(({ role }) => role === "bootstraps" || role === "continues").map(({ board }) => board),
     ...others.filter((board) => answers(observed.cluster, board) && hasItsVote(observed.cluster, board)),

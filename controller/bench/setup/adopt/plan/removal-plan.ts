@@ -12,6 +12,7 @@ import { boardOnDisk } from "../machines/installation.ts";
 import type { Machine } from "../machines/machine.ts";
 import { type BenchText, withoutBoard } from "./bench-edits.ts";
 import { listChanges } from "./changes.ts";
+import { isAt } from "./matching.ts";
 import { misfitOf } from "./misfits.ts";
 import { memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
@@ -31,6 +32,7 @@ export function planRemoval<M extends Machine>(observed: Observed<M>): Plan<M> {
   }
 
   const boards = leaving.filter((name) => membersIn(survey).some(({ board }) => board === name));
+  refuse(machines.flatMap((machine) => possibleCopy(machine, boards, observed)));
   const { plan, removal } = planMemberRemoval({ boards, formatOf: cluster.formatOf }, survey, null);
   const obstacles = [
     ...plan.obstacles.flatMap((text) => text.split("\n")),
@@ -80,6 +82,17 @@ function ownBoardOf(machine: Machine, observed: Observed): string | null {
   const member = memberIdOf(cluster, board);
   const isOwn = misfitOf(machine, observed, false) === null && (member === null || member === machine.owner?.member);
   return isOwn ? board : null;
+}
+
+/** While its original is off, a copy of a card differs from it only by its address. */
+function possibleCopy(machine: Machine, members: readonly string[], observed: Observed): readonly string[] {
+  const board = observed.bench.boards.find(({ name }) => name === ownBoardOf(machine, observed));
+  if (board === undefined || !members.includes(board.name) || isAt(machine, board)) return [];
+  if (observed.cluster.residents.get(board.name)?.identity === machine.identity) return [];
+  return [
+    `${machine.login}: It has the data of ${board.name}, but does not answer at ${board.address}, so it may be a copy. ` +
+      `To uninstall only this machine, add --keep-members. If ${board.name} has moved here, adopt it first.`,
+  ];
 }
 
 function neededBrokers({ bench }: Observed, leaving: readonly string[], staying: readonly string[]): readonly string[] {
