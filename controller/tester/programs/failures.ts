@@ -9,7 +9,7 @@ import { excerpt } from "./process/line-break.ts";
 /** How a process has ended without being asked to, or has failed to. `code` is that of the system call, such as `ENOENT`. */
 export type Ending =
   | { readonly kind: "unstarted"; readonly code: string | undefined }
-  | { readonly kind: "exited"; readonly status: number | null; readonly signal: NodeJS.Signals | null }
+  | { readonly kind: "exited"; readonly status: number | null; readonly signal: string | null }
   | { readonly kind: "endless" };
 
 /** What code may want to know about a failure. It is neither stored nor printed, so a run on boards has none. */
