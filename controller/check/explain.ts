@@ -55,6 +55,7 @@ export type OperationParts = {
   readonly resultText: string | null;
 };
 
+/** Shortens the key, argument and result of an operation. */
 export function partsOf({ op, key, value, result, outcome }: Operation): OperationParts {
   const valueText = value === undefined || op === "read" || op === "delete" ? null : show(value, textLengthMax);
   const came = outcome === "ok" && result !== undefined && op !== "write" ? show(result, textLengthMax) : null;
