@@ -132,9 +132,12 @@ const noEvidence: PartVerdict = {
   reason: "No call succeeded, so the history shows nothing about the system.",
 };
 const coarseClock = "Some calls of one process counted as overlapping, because of equal times. Use a finer clock.";
-const growthAssumed =
-  "Those calls have too many orders to try each. The model's state grew in every step that was tried, so the search " +
+const growthDeclared =
+  "Those calls have too many orders to try each. The model declares that its state only grows, so the search " +
   "dropped each order whose state had outgrown a later answer.";
+const limitAdvice =
+  "Try fewer concurrent or unanswered calls, a higher time limit, or a model with a partition or stateKey.";
+const growthAdvice = 'If no call removes anything, declare that in the model, as in grows: "at the end" for a list.';
 /** How many steps may be spent on checking that `stateKey` has hidden no order. */
 const recheckStepsMax = 100_000;
 
@@ -148,7 +151,9 @@ function checkPart<State, Input, Output>(
   const { answered, farthest } = orders;
   if (verdict === "unknown") {
     const explained = grouped(answered.filter(({ end }) => end < reachOf(farthest)).length);
-    return { verdict, reason: `The first ${explained} of ${grouped(answered.length)} answers have an order.` };
+    const reason = `The first ${explained} of ${grouped(answered.length)} answers have an order.`;
+    const mayDeclare = model.grows === undefined && orders.unanswered.length > 0;
+    return { verdict, reason, advice: mayDeclare ? `${limitAdvice} ${growthAdvice}` : limitAdvice };
   }
   const placed = replay(model, calls, farthest);
   const order = placed.map(({ call: { index }, at }) => ({ index, at }));
@@ -165,7 +170,7 @@ function checkPart<State, Input, Output>(
   const { reason, ...picture } = explainDeadEnd(model, orders, placed);
   return {
     verdict: "invalid",
-    reason: verdict === "outgrown" ? `${reason} ${growthAssumed}` : reason,
+    reason: verdict === "outgrown" ? `${reason} ${growthDeclared}` : reason,
     order,
     ...picture,
   };
@@ -193,10 +198,8 @@ function combine(results: ReadonlyMap<string | null, PartVerdict>, answers: numb
   if (worst.verdict === "invalid") return { ...worst, reason: `${name}${worst.reason}` };
   const limit = budget.isExhausted ? budget.reason : "the search reached its limit of memory";
   const others = undecided.length > 1 ? ` In all, ${undecided.length} of ${results.size} parts have no verdict.` : "";
-  const advice =
-    "Try fewer concurrent or unanswered calls, a higher time limit, or a model with a partition or stateKey.";
   return {
     ...worst,
-    reason: `${name}No verdict, because ${limit}. ${worst.reason}${others} ${worst.advice ?? advice}`,
+    reason: `${name}No verdict, because ${limit}. ${worst.reason}${others} ${worst.advice}`,
   };
 }

@@ -1,12 +1,7 @@
 /** Whether one value can have grown into another: a list or a string by more elements, and a number by rising. */
 
 import { isIterable, isPlain, outputText } from "./data.ts";
-
-/** Where a list or a string may gain elements. The last one includes the others. */
-export const growths = ["at the end", "at the start", "anywhere"] as const;
-
-/** An assumption about how a model's lists and strings grow. */
-export type Growth = (typeof growths)[number];
+import type { Growth } from "./model.ts";
 
 /** Holds for equal outputs, and is transitive. A missing value can grow into any other. */
 export function canGrowInto(small: unknown, large: unknown, growth: Growth): boolean {
@@ -34,7 +29,7 @@ function isPartOf(small: ArrayLike<unknown>, large: ArrayLike<unknown>, growth: 
   let found = 0;
   for (let at = from; at < large.length && found < small.length; at += 1) {
     if (isSame(small[found], large[at])) found += 1;
-    else if (growth !== "anywhere") return false;
+    else if (growth === "at the end" || growth === "at the start") return false;
   }
   return found === small.length;
 }

@@ -1,7 +1,7 @@
 /** Models whose states grow, and histories of a correct system that crashes often. */
 
 import { createRandom, type Random } from "../../../device/random.ts";
-import type { Call, Model } from "./model.ts";
+import type { Call, Growth, Model } from "./model.ts";
 
 type Input = { readonly type: string; readonly item?: number };
 
@@ -45,6 +45,17 @@ export const growing = {
   Set: collection<ReadonlySet<number>>(new Set(), (state, item) => new Set([...state, item]), sorted),
   counter: collection(0, (state, item) => state + 1 + (item % 9)),
 } satisfies Record<string, Subject>;
+
+/** What each of them could declare. */
+export const growthOf: Readonly<Record<keyof typeof growing, Growth>> = {
+  list: "at the end",
+  "list, newest first": "at the start",
+  "list of records": "at the end",
+  string: "at the end",
+  "sorted set": "unordered",
+  Set: "unordered",
+  counter: "unordered",
+};
 
 /** In these, calls also remove. */
 export const changing = {

@@ -3,7 +3,7 @@ import { createRandom } from "../../../device/random.ts";
 import { Budget, checkLimits } from "../linearizability/budget.ts";
 import { timeCalls } from "./calls.ts";
 import { checkModel } from "./check-model.ts";
-import { changing, growing, historyOf } from "./growing.fixture.ts";
+import { changing, growing, growthOf, historyOf } from "./growing.fixture.ts";
 import { searchByGrowth } from "./growth.ts";
 import { GuardedModel } from "./guarded-model.ts";
 import { Orders } from "./orders.ts";
@@ -11,6 +11,7 @@ import { breadthFirst } from "./searches.ts";
 
 /** Counted work is the same on every machine. These steps take a few seconds at most. */
 const check = (model, calls) => checkModel(model, calls, { nowMs: () => 0, limits: { configurationsMax: 150_000 } });
+const declared = (name) => ({ ...growing[name].model, grows: growthOf[name] });
 const shape = { calls: 200, unanswered: 40, seed: 2 };
 
 it.each(Object.entries({ ...growing, ...changing }))("a correct %s with 40 unanswered calls is valid", (_, subject) => {
@@ -19,21 +20,22 @@ it.each(Object.entries({ ...growing, ...changing }))("a correct %s with 40 unans
   expect(verdict).toBe("valid");
 });
 
+it.each(Object.keys(growing))("a correct %s that declares its growth is valid", (name) => {
+  expect(check(declared(name), historyOf(growing[name], shape)).verdict).toBe("valid");
+});
+
 it.each(["list", "list, newest first", "string", "sorted set", "Set"])(
   "a %s that loses one element is invalid",
   (name) => {
-    const { verdict, reason, diagram } = check(
-      growing[name].model,
-      historyOf(growing[name], { ...shape, lostAfter: 0.8 }),
-    );
+    const { verdict, reason, diagram } = check(declared(name), historyOf(growing[name], { ...shape, lostAfter: 0.8 }));
     expect(verdict).toBe("invalid");
-    expect(reason).toContain("The model's state grew in every step");
+    expect(reason).toContain("The model declares that its state only grows");
     expect(diagram).toMatch(/✗ +call 1[6-9]\d +read/);
   },
 );
 
 it.each(["list", "list, newest first", "Set"])("a %s that is read only in the end gets either verdict", (name) => {
-  const { model } = growing[name];
+  const model = declared(name);
   const request = (_, item) => (item < 197 ? { type: "add", item } : { type: "read" });
   const verdictOf = (lostAfter) => check(model, historyOf({ model, request }, { ...shape, lostAfter })).verdict;
   expect([verdictOf(1), verdictOf(0.8)]).toEqual(["valid", "invalid"]);
@@ -43,18 +45,32 @@ it("a list whose last read swaps two elements is invalid", () => {
   const calls = historyOf(growing.list, shape);
   const read = calls.findLast(({ output }) => output !== undefined);
   read.output = read.output.with(40, read.output[41]).with(41, read.output[40]);
-  expect(check(growing.list.model, calls).verdict).toBe("invalid");
+  expect(check(declared("list"), calls).verdict).toBe("invalid");
 });
 
-it("a call that may remove in states that were not tried prevents the conclusion that a list only grows", () => {
-  const { model: list } = growing.list;
-  const undo = (items, item) => ({ state: items.at(-1) === item ? items.slice(0, -1) : items });
-  const step = (items, input) => (input.type === "undo" ? undo(items, input.item) : list.step(items, input));
+it("without the declaration, a lost element gives no verdict, and the advice names it", () => {
+  const { verdict, reason } = check(growing.list.model, historyOf(growing.list, { ...shape, lostAfter: 0.8 }));
+  expect([verdict, reason]).toEqual(["unknown", expect.stringContaining('grows: "at the end"')]);
+});
+
+it("a misspelt declaration is refused", () => {
+  expect(() => check({ ...growing.list.model, grows: true }, [])).toThrow('grows must be one of "at the end"');
+});
+
+it("a list that seems to grow, but replaces its last element in one order, is not invalid", () => {
+  const step = (items, { type, item, replaces }) =>
+    type === "add"
+      ? { state: append(items.at(-1) === replaces ? items.slice(0, -1) : items, item) }
+      : { state: items, output: items };
+  const add = (item, start, end, replaces = -1) => ({ input: { type: "add", item, replaces }, start, end });
   const calls = [
-    { input: { type: "undo", item: -1 }, start: 0 },
-    ...historyOf(growing.list, { ...shape, lostAfter: 0.8 }),
+    add(1, 0, 10),
+    add(2, 1, 11),
+    add(3, 2, 12, 1),
+    { input: { type: "read" }, output: [2, 3], start: 13, end: 14 },
   ];
-  expect(check({ ...list, step }, calls).verdict).toBe("unknown");
+  expect(check({ initial: [], step }, calls).verdict).toBe("valid");
+  expect(claimsNoOrder({ initial: [], step }, calls)).toBe(false);
 });
 
 const sorted = (items) => items.toSorted((one, other) => one - other);
@@ -65,7 +81,7 @@ it("a model that accepts a read in any order is not taken for a list that has ou
     type === "add"
       ? { state: append(items, item) }
       : { state: items, output: seen && String(sorted(seen)) === String(sorted(items)) ? seen : items };
-  const model = { initial: [], step };
+  const model = { initial: [], step, grows: "at the end" };
   const calls = [
     { input: { type: "add", item: 1 }, start: 0, end: 1 },
     ...[2, 3, 4].map((item) => ({ input: { type: "add", item }, start: item })),
@@ -75,31 +91,22 @@ it("a model that accepts a read in any order is not taken for a list that has ou
   expect(claimsNoOrder(model, calls)).toBe(false);
 });
 
-it("a model that copies only the answer to an addition is still seen to grow", () => {
+it("a model that copies only the answer to an addition may still declare its growth", () => {
   const step = (items, { type, item }, seen) =>
     type === "add" ? { state: append(items, item), output: seen } : { state: items, output: items };
   const calls = [
     { input: { type: "add", item: 1 }, output: "a random id", start: 0, end: 1 },
     { input: { type: "read" }, output: [], start: 2, end: 3 },
   ];
-  expect(claimsNoOrder({ initial: [], step }, calls)).toBe(true);
+  expect(claimsNoOrder({ initial: [], step, grows: "at the end" }, calls)).toBe(true);
 });
 
-it("appends that read the same backwards are not taken to commute", () => {
-  const calls = [
-    { input: { type: "add", item: 1 }, start: 0, end: 1 },
-    { input: { type: "add", item: 4 }, start: 2 },
-    { input: { type: "add", item: 1 }, start: 3, end: 4 },
-    { input: { type: "read" }, output: [1, 4, 1], start: 5, end: 6 },
-  ];
-  expect(claimsNoOrder(growing.list.model, calls)).toBe(false);
-});
-
-/** Each has the calls that change its state, and what a read shows. Many look as if they only grew. */
+/** Each has the calls that change its state, and what a read shows. Those without `grows` often look as if they only grew. */
 const small = {
-  list: { initial: [], changes: [append] },
-  "sorted list": { initial: [], changes: [append], show: sorted },
-  "length of a list": { initial: [], changes: [append], show: ({ length }) => length },
+  list: { initial: [], changes: [append], grows: "at the end" },
+  "list, declared loosely": { initial: [], changes: [append], grows: "anywhere" },
+  "sorted list": { initial: [], changes: [append], show: sorted, grows: "unordered" },
+  "length of a list": { initial: [], changes: [append], show: ({ length }) => length, grows: "unordered" },
   "end of a list": { initial: [], changes: [append], show: (items) => items.slice(-2) },
   "bounded list": { initial: [], changes: [(items, item) => append(items, item).slice(-3)] },
   "list with removals": {
@@ -107,20 +114,20 @@ const small = {
     changes: [append, append, (items, item) => items.filter((each) => each !== item)],
   },
   stack: { initial: [], changes: [append, append, (items) => items.slice(0, -1)] },
-  set: { initial: [], changes: [(items, item) => [...new Set(append(items, item))]], show: sorted },
-  "sum and product": { initial: 1, changes: [(sum, item) => sum + item, (product) => 2 * product] },
+  set: { initial: [], changes: [(items, item) => [...new Set(append(items, item))]], show: sorted, grows: "unordered" },
+  "sum and product": { initial: 1, changes: [(sum, item) => sum + item, (product) => 2 * product], grows: "anywhere" },
   register: { initial: 0, changes: [(_, item) => item] },
-  maximum: { initial: 0, changes: [Math.max] },
-  counter: { initial: 0, changes: [(sum, item) => sum + item] },
+  maximum: { initial: 0, changes: [Math.max], grows: "unordered" },
+  counter: { initial: 0, changes: [(sum, item) => sum + item], grows: "unordered" },
   "counter that wraps": { initial: 0, changes: [(sum, item) => (sum + item) % 12] },
   "counter with decrements": { initial: 0, changes: [(sum, item) => sum + item, (sum) => Math.max(0, sum - 1)] },
 };
 
-function smallCase({ initial, changes, show = (state) => state }, seed) {
+function smallCase({ initial, changes, grows, show = (state) => state }, seed) {
   const step = (state, { type, item }) =>
     type === "add" ? { state: changes[item % changes.length](state, item >> 1) } : { state, output: show(state) };
   const request = (random) => (random.chance(2, 3) ? { type: "add", item: random.between(2, 12) } : { type: "read" });
-  const model = { initial, step };
+  const model = { initial, step, grows };
   const lostAfter = createRandom(seed).pick([0, 0.4, 1]);
   return { model, calls: historyOf({ model, request }, { calls: 8, unanswered: 3, seed, lostAfter }) };
 }

@@ -2,17 +2,18 @@
  * A search for models whose state only grows. With 20 unanswered appends, no search can try all orders. But an order is
  * hopeless as soon as its list has something that a later read lacks, which leaves very few.
  *
- * A model's code cannot be inspected, so its growth is observed: on the farthest order, on all calls applied again in
- * both directions, and on each step of this search. A single step that does not grow ends the attempt, and so does a call
- * that is neither the read nor seen to add something, and a read that inspects its recorded answer. This is the only conclusion
- * of the checker that is not exhaustive, so it is the last resort, and the verdict names it.
+ * Say that the appends of 1, 2 and 3 got no answer, and a read returns [3, 1]. No list that begins with 1 or 2 can grow into that
+ * at its end, so only [3] is followed, and then only [3, 1].
+ *
+ * An order that this search finds is verified like any other, so it may assume each kind of growth for any model. That it finds none
+ * proves something only if the model declares its growth: no sample of steps shows that a model never removes anything.
  */
 
 import type { Budget } from "../linearizability/budget.ts";
 import type { TimedCall } from "./calls.ts";
-import { canGrowInto, type Growth, growths, unorderedText } from "./containment.ts";
-import { outputText } from "./data.ts";
+import { canGrowInto, unorderedText } from "./containment.ts";
 import { type GuardedModel, type KeyedState, unlessModelFails } from "./guarded-model.ts";
+import { type Growth, growths } from "./model.ts";
 import { Orders, type Prefix, reachOf } from "./orders.ts";
 
 /** The most prefixes that an attempt follows, for each call. */
@@ -21,7 +22,7 @@ const prefixesPerCall = 100;
 /**
  * Searches for an order up to the first read at or after the dead end of `orders.farthest`. Pauses often.
  *
- * @returns that order; `outgrown` if there is none; `null` if the model does not grow, or the search gives up
+ * @returns that order; `outgrown` if the declared growth leaves none; otherwise `null`
  */
 export function* searchByGrowth<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
@@ -35,18 +36,15 @@ export function* searchByGrowth<State, Input, Output>(
   if (goal === undefined || farthest.state.text === null) return null;
   const calls = [...answered, ...unanswered].filter(({ start }) => start < goal.end);
   calls.sort((one, other) => one.start - other.start);
-  for (const growth of growths) {
-    const attempt = new Attempt(model, calls, goal, growth, budget).run(farthest);
+  for (const growth of model.grows === undefined ? growths : [model.grows]) {
+    const attempt = new Attempt(model, calls, goal, growth, budget).run();
     // Some of its steps are in no real order, so the model need not be prepared for them.
     let next = unlessModelFails(() => attempt.next());
     for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
     const conclusion = next?.value ?? null;
-    if (conclusion === null) return null;
     if (conclusion === "outgrown") {
-      const onlyAdds = calls.every((call) => isReadOrAddition(model, call, goal));
-      return onlyAdds && !inspectsAnswer(model, farthest.state, goal) ? conclusion : null;
-    }
-    if (conclusion !== "does not grow") return retraced(conclusion, orders);
+      if (growth === model.grows && !inspectsAnswer(model, farthest.state, goal)) return conclusion;
+    } else if (conclusion !== null) return retraced(conclusion, orders);
   }
   return null;
 }
@@ -70,8 +68,8 @@ function retraced<State, Input, Output>(
   return prefix;
 }
 
-/** An order that includes the goal, why there is none, or `null` if the attempt gives up. */
-type Conclusion<State, Input, Output> = Prefix<State, Input, Output> | "outgrown" | "does not grow" | null;
+/** An order that includes the goal; `outgrown` if there is none; `null` after too many prefixes, or a step that does not grow. */
+type Conclusion<State, Input, Output> = Prefix<State, Input, Output> | "outgrown" | null;
 
 /** The search for an order up to the goal, under one assumption about the model. */
 class Attempt<State, Input, Output> {
@@ -98,69 +96,9 @@ class Attempt<State, Input, Output> {
     this.#reads = new Set(calls.filter(({ input, end }) => input.text === goal.input.text && end <= goal.end));
   }
 
-  *run(farthest: Prefix<State, Input, Output>): Generator<void, Conclusion<State, Input, Output>, void> {
-    return (yield* this.#probe(farthest)) ? yield* this.#search(this.#commutes()) : "does not grow";
-  }
-
-  /** Applies the calls that the search may never reach, such as a removal just before a read. */
-  *#probe(farthest: Prefix<State, Input, Output>): Generator<void, boolean, void> {
-    const goal = this.#goal;
-    for (let prefix = farthest; prefix.before !== null; prefix = prefix.before) {
-      if (!this.#grows(this.#sight(prefix.before.state, goal), this.#sight(prefix.state, goal))) return false;
-      yield;
-    }
-    for (const calls of [this.#calls, this.#calls.toReversed()]) {
-      let before = this.#sight(farthest.state, goal);
-      for (const call of [...calls, ...calls]) {
-        const afters = this.#model
-          .statesAfter(before.state, withoutAnswer(call))
-          .map((each) => this.#sight(each, goal));
-        if (!afters.every((after) => this.#grows(before, after))) return false;
-        before = afters.find(({ state }) => state !== before.state) ?? before;
-        yield;
-      }
-    }
-    return true;
-  }
-
-  /** Whether the order of the calls leaves no trace that a call shows, as in a set or a sum. */
-  #commutes(): boolean {
-    const calls = this.#calls.map(withoutAnswer);
-    const { initial } = this.#model;
-    const [forwards, backwards] = [this.#after(initial, calls), this.#after(initial, calls.toReversed())];
-    return this.#areAlike(forwards, backwards, this.#calls) && this.#neighboursCommute(calls);
-  }
-
-  /** Swaps each change with the one before it. Reversing all calls is not enough: the appends 1, 4, 1 read the same backwards. */
-  #neighboursCommute(calls: readonly TimedCall<Input, Output>[]): boolean {
-    let state = this.#model.initial;
-    let previous: { readonly before: KeyedState<State>; readonly call: TimedCall<Input, Output> } | null = null;
-    for (const call of calls) {
-      const next = this.#after(state, [call]);
-      if (next.key === state.key) continue;
-      const swapped = previous === null ? next : this.#after(previous.before, [call, previous.call]);
-      if (!this.#areAlike(next, swapped, [this.#goal])) return false;
-      previous = { before: state, call };
-      state = next;
-    }
-    return true;
-  }
-
-  #after(start: KeyedState<State>, calls: readonly TimedCall<Input, Output>[]): KeyedState<State> {
-    return calls.reduce((state, call) => this.#model.statesAfter(state, call)[0] ?? state, start);
-  }
-
-  /** Whether the states differ only in the order of their elements, and none of these calls shows it. */
-  #areAlike(one: KeyedState<State>, other: KeyedState<State>, calls: readonly TimedCall<Input, Output>[]): boolean {
-    const model = this.#model;
-    return (
-      unorderedText(one.value) === unorderedText(other.value) &&
-      calls.every((call) => outputText(model.outputsOf(one, call)) === outputText(model.outputsOf(other, call)))
-    );
-  }
-
   /** An unanswered call may take effect many times here. That only adds orders, and saves remembering which are spent. */
-  *#search(commutes: boolean): Generator<void, Conclusion<State, Input, Output>, void> {
+  *run(): Generator<void, Conclusion<State, Input, Output>, void> {
+    const commutes = this.#growth === "unordered";
     const orders = new Orders(this.#model, this.#calls, this.#budget);
     const seen = new Set<string>();
     const stack = [orders.empty];
@@ -179,7 +117,7 @@ class Attempt<State, Input, Output> {
       for (const next of [...unanswered, ...answered.flat().reverse()]) {
         if (next.call === this.#goal) return next;
         const after = next.state === prefix.state ? before : this.#sight(next.state, read);
-        if (!this.#grows(before, after)) return "does not grow";
+        if (!this.#grows(before, after)) return null;
         if (next.call === read || canGrowInto(after.outputs[0], read.output.value, this.#growth)) stack.push(next);
       }
       yield;
@@ -221,18 +159,7 @@ function isRead<State, Input, Output>(
   return call.output.value !== undefined && states?.every(({ key }) => key === state.key) === true;
 }
 
-/** A call that changes nothing at first may remove something in a state that the search has dropped, as "remove x if it is last" does. */
-function isReadOrAddition<State, Input, Output>(
-  model: GuardedModel<State, Input, Output>,
-  call: TimedCall<Input, Output>,
-  read: TimedCall<Input, Output>,
-): boolean {
-  if (call.input.text === read.input.text) return true;
-  const states = unlessModelFails(() => model.statesAfter(model.initial, withoutAnswer(call)));
-  return states?.some(({ key }) => key !== model.initial.key) === true;
-}
-
-/** Such a step may accept an answer that its own output cannot grow into, such as the same elements in another order. */
+/** A step that looks at `seen` may accept an answer that its own output cannot grow into, such as the same elements in another order. */
 function inspectsAnswer<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
   state: KeyedState<State>,

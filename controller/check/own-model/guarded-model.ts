@@ -6,7 +6,7 @@ import { excerpt } from "../history/history.ts";
 import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
 import { exactText, type Held, hasFields, isPlain, NotData, outputText } from "./data.ts";
-import { type Model, ModelError, type Transition } from "./model.ts";
+import { type Growth, growths, type Model, ModelError, type Transition } from "./model.ts";
 
 /** A state. Those with the same key count as one. */
 export type KeyedState<State> = Held<State> & { readonly key: string };
@@ -15,12 +15,15 @@ const functionNames = ["step", "partition", "stateKey", "describe"];
 
 /** @throws ModelError unless the value has the fields of a model. A misspelt `partition` would change the verdict. */
 export function requireModel(model: unknown): asserts model is Model<unknown, unknown> {
-  const shape = "A model is an object with initial and step, and optionally partition, stateKey and describe.";
+  const shape = "A model is an object with initial and step, and optionally partition, stateKey, describe and grows.";
   if (!isPlain(model) || !("initial" in model) || model["step"] === undefined) throw new ModelError(shape);
   for (const [name, field] of Object.entries(model)) {
-    if (name === "initial" || field === undefined) continue;
+    if (name === "initial" || name === "grows" || field === undefined) continue;
     if (!functionNames.includes(name)) throw new ModelError(`The model has the field "${excerpt(name)}". ${shape}`);
     if (typeof field !== "function") throw new ModelError(`The model's ${name} must be a function.`);
+  }
+  if (model["grows"] !== undefined && !growths.some((growth) => growth === model["grows"])) {
+    throw new ModelError(`The model's grows must be one of "${growths.join('", "')}".`);
   }
   if (typeof model["initial"] === "function") throw new ModelError("The model's initial is a state, not a function.");
 }
@@ -28,12 +31,14 @@ export function requireModel(model: unknown): asserts model is Model<unknown, un
 /** The functions of a model. Each throws `ModelError`. */
 export class GuardedModel<State, Input, Output> {
   readonly initial: KeyedState<State>;
+  readonly grows: Growth | undefined;
   readonly #model: Model<State, Input, Output>;
   /** Whether all states so far were data. */
   #seesStates = true;
 
   constructor(model: Model<State, Input, Output>) {
     this.#model = model;
+    this.grows = model.grows;
     this.initial = this.#keyed(model.initial);
   }
 

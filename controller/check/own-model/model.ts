@@ -28,7 +28,18 @@ export type Model<State, Input, Output = unknown> = {
   readonly stateKey?: (state: State) => string | number;
   /** The words for a call in explanations, which add its output. */
   readonly describe?: (input: Input) => string;
+  /**
+   * Declares that no call removes or replaces anything, so that each answer of a read contains the earlier ones. The checker
+   * relies on that, and can then find a violation despite dozens of unanswered calls.
+   */
+  readonly grows?: Growth;
 };
+
+/** The values of `Growth`. */
+export const growths = ["at the end", "at the start", "unordered", "anywhere"] as const;
+
+/** Where lists and strings gain elements; numbers only rise. `unordered`: no answer shows the order of the additions, as in a set or a sum. */
+export type Growth = (typeof growths)[number];
 
 /** One right outcome of a call. */
 export type Transition<State, Output = unknown> = {
