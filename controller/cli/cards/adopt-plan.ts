@@ -37,7 +37,7 @@ export function showAdoption(shell: Shell, plan: Plan, request: AdoptionRequest)
   const addressOf = (board: string): string => bench.boards.find(({ name }) => name === board)?.address ?? "";
   out.write(`Boards of the bench "${bench.name}":\n`);
   for (const { machine, board, role, setsAside } of adoptions) {
-    const change = `${setsAside ? "sets its data aside, " : ""}${roles[role]}`;
+    const change = `${roles[role]}${setsAside ? "; its present data is set aside" : ""}`;
     out.write(`  ${printable(machine.login)} → ${board}, at ${addressOf(board)}: ${change}\n`);
     showDetails(shell, [...(plan.changes.get(board) ?? []), `Node: ${request.node ?? nodeOf(machine)}`]);
   }
