@@ -1,0 +1,1 @@
+../../../device/program/libraries/adrift-rpc.go
