@@ -42,6 +42,7 @@ export const gate: readonly Group[] = [
       "controller/cli/tester/http-services",
       "controller/course/any-language/go",
       "controller/tester/world/sockets/loopback",
+      "controller/tester/world/sockets/killed-process",
       "controller/tester/world/disk/data-directory",
       "test/site",
       "test/groups",

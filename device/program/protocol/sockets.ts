@@ -29,10 +29,12 @@ export type SocketCall = { readonly id: number } & (
   | ({ readonly call: "listen" } & Listening)
   | { readonly call: "connect"; readonly local: Place; readonly remote: Place }
   | { readonly call: "write"; readonly base64: string }
-  /** The program has read this many further bytes, so the peer may send as many more. */
+  /** The program has read this many further bytes. The kernel needs that for the window, and to close the socket at a crash. */
   | { readonly call: "read"; readonly bytes: number }
   | { readonly call: "keepAlive"; readonly keepAlive: KeepAlive | null }
   | ({ readonly call: "send" } & Datagram)
+  /** The program has taken the connection of an `accepted` event. */
+  | { readonly call: "accept" }
   | { readonly call: "end" | "close" | "reset" }
 );
 

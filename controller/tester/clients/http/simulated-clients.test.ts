@@ -53,6 +53,27 @@ test.each([
   expect(calls).toEqual([call]);
 });
 
+test.each([
+  ["nothing", "", null, reset],
+  ["a truncated body", whole(200, "some").slice(0, -1), null, reset],
+  ["a body without a length", `${head(200)}some`, null, reset],
+  ["a body that its own FIN ends", `${head(200)}all`, "end", 'ok: PUT /a → 200  "all"'],
+  ["a whole response", whole(201, ""), null, "ok: PUT /a → 201"],
+])(
+  "given a server that reads the request, sends %s and crashes, then the call ends accordingly",
+  (_, response, last, call) => {
+    const machines = new Machines().listen();
+    const { ask, calls } = clientOf(machines);
+    ask()
+      .call("n2", "accept")
+      .call("n2", "read", { bytes: machines.received("n2").join("").length });
+    machines.write("n2", response);
+    if (last !== null) machines.call("n2", last);
+    machines.stop("n2", "crash").run(10);
+    expect(calls).toEqual([call]);
+  },
+);
+
 test("a closed port is a failure, since nothing was sent", () => {
   const { ask, calls } = clientOf(new Machines());
   ask();

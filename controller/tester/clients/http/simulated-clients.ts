@@ -23,9 +23,6 @@ type Exchange = { readonly request: HttpRequest; head: HttpHead | null; content:
 /** The connections to one node that carry no request: those that are kept alive, and those in their handshake. */
 type Pool = { readonly idle: Set<Connection>; readonly opening: Set<Connection> };
 
-/** Each update of the window wakes the server, so it is sent only after this much. */
-const windowUpdateBytes = 256 << 10;
-
 /** The connections to all nodes. A client that has timed out leaves its connection open, so that a late answer is recorded. */
 export class SimulatedClients {
   readonly #network: SocketNetwork;
@@ -70,8 +67,6 @@ class Connection {
   readonly #endpoint: TcpEndpoint;
   readonly #reader = new HttpReader("responses", () => this.#exchange?.request.method);
   #isConnected = false;
-  /** What it has read since its last window update. */
-  #unreportedBytes = 0;
   /** `null` while it is idle or closed. */
   #exchange: Exchange | null = null;
 
@@ -115,8 +110,13 @@ class Connection {
       this.#isConnected = true;
       this.#pool.opening.delete(this);
       if (this.#exchange !== null) this.#write(this.#exchange.request);
-    } else if (event.kind === "end" && this.#reader.endsWithConnection) this.#complete(false);
+    } else if (event.kind === "end" && this.#isCompleteAtEnd()) this.#complete(false);
     else this.fail(this.#isConnected ? resetAnswer : refusedAnswer);
+  }
+
+  /** A response without a length ends with its connection. If a crash has closed that, the response may lack its rest. */
+  #isCompleteAtEnd(): boolean {
+    return this.#reader.endsWithConnection && !this.#endpoint.isPeerCutShort;
   }
 
   #read(data: string): void {
@@ -132,10 +132,7 @@ class Connection {
       else if (isLast) this.#complete(!/close/i.test(head.headers.get("connection") ?? ""));
     });
     if (foreign !== "") this.fail(unreadableAnswer);
-    this.#unreportedBytes += data.length;
-    if (this.#unreportedBytes < windowUpdateBytes) return;
-    this.#endpoint.extendWindow(this.#unreportedBytes);
-    this.#unreportedBytes = 0;
+    this.#endpoint.noteRead(data.length);
   }
 
   #complete(isKeptAlive: boolean): void {

@@ -66,7 +66,13 @@ test("a message that has arrived is not lost at a cut that takes its acknowledge
 
 test("a message that waits for an earlier one has not arrived if its receiver dies meanwhile", () => {
   const machines = connected().cut().write("n1", "a").heal().write("n1", "b").run().stop("n2", "crash").run(10);
-  expect([machines.received("n2"), machines.flights.map(({ arrivedUs }) => arrivedUs)]).toEqual([[], [null, null]]);
+  expect(machines.received("n2")).toEqual([]);
+  // The sender gets only a FIN, and so sends the first message again.
+  expect(machines.flights).toMatchObject([
+    { arrivedUs: null, lost: "cut" },
+    { arrivedUs: null },
+    { arrivedUs: null, lost: "closed connection" },
+  ]);
 });
 
 test("under noise, each message arrives once, at the time at which the program gets it", () => {

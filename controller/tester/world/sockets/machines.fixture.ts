@@ -121,7 +121,7 @@ export class Machines {
 
 /** Machines with an established connection from n1 to n2, and no events yet. */
 export function connected(seed = 1) {
-  const machines = new Machines(seed).listen().connect().run();
+  const machines = new Machines(seed).listen().connect().run().call("n2", "accept");
   machines.events = { n1: [], n2: [] };
   return machines;
 }

@@ -34,6 +34,7 @@ const checks: { readonly [Name in SocketCall["call"]]: Readonly<Record<FieldOf<N
     isConnected: (value) => typeof value === "boolean",
     base64: isBase64,
   },
+  accept: {},
   end: {},
   close: {},
   reset: {},

@@ -6,6 +6,7 @@ import { connected, heavyNoise, Machines, places } from "./machines.fixture.ts";
 const seeds = Array.from({ length: 30 }, (_, seed) => seed);
 const lines = Array.from({ length: 20 }, (_, at) => `line ${at}\xff\0\n`);
 const fullWindow = "x".repeat(1 << 20);
+const windowUpdate = { bytes: 256 << 10 };
 const keepAlive = { idleSeconds: 10, intervalSeconds: 2, probes: 3 };
 const lastSecond = (machines, node) => Math.floor(machines.events[node].at(-1).atMs / 1_000);
 
@@ -82,9 +83,9 @@ describe("a connection", () => {
   });
 
   test("a closed socket takes the peer's window update and FIN without a reset", () => {
-    const machines = connected().write("n2", "bye").call("n2", "close").run();
-    machines.call("n1", "read", { bytes: 3 }).run().call("n1", "end").run(100);
-    expect(machines.seen("n1")).toEqual(["data", "end"]);
+    const machines = connected().write("n2", "x".repeat(windowUpdate.bytes)).call("n2", "close").run();
+    machines.call("n1", "read", windowUpdate).run().call("n1", "end").run(100);
+    expect(machines.seen("n1")).toEqual(["data", "data", "data", "data", "end"]);
   });
 
   test("a closed socket answers data with a reset", () => {
@@ -95,14 +96,38 @@ describe("a connection", () => {
   test("a window update reaches the writer once, even after a partition", () => {
     const machines = connected().write("n1", fullWindow).run(2_000);
     expect([machines.received("n2").join("") === fullWindow, machines.seen("n1")]).toEqual([true, []]);
-    machines.cut().call("n2", "read", { bytes: 1_000 }).run(10).heal().run(10);
-    expect(machines.events.n1).toMatchObject([{ kind: "window", bytes: 1_000 }]);
+    machines.cut().call("n2", "read", windowUpdate).run(10).heal().run(10);
+    expect(machines.events.n1).toMatchObject([{ kind: "window", ...windowUpdate }]);
   });
 });
 
 describe("a stop", () => {
-  test("a crash resets the connection after the bytes that have left", () => {
-    expect(connected().write("n2", "a").stop("n2", "crash").run().seen("n1")).toEqual(["data", "ECONNRESET"]);
+  test.each([
+    [2, "end"],
+    [1, "ECONNRESET"],
+  ])("given that %i of 2 bytes were read, then the peer of a crash gets the written bytes and %s", (bytes, last) => {
+    const machines = connected().write("n1", "ab").run().call("n2", "read", { bytes });
+    expect(machines.write("n2", "c").stop("n2", "crash").run(100).seen("n1")).toEqual(["data", last]);
+  });
+
+  test("a crash resets a connection that was not accepted, and a power cut does not", () => {
+    const seen = ["crash", "power-cut"].map((kind) =>
+      new Machines().listen().connect().run().stop("n2", kind).run().seen("n1"),
+    );
+    expect(seen).toEqual([["connected", "ECONNRESET"], ["connected"]]);
+  });
+
+  test("bytes that are on their way at a crash are answered with a reset, after the FIN", () => {
+    expect(connected().write("n1", "a").stop("n2", "crash").run().seen("n1")).toEqual(["end", "ECONNRESET"]);
+  });
+
+  test("given a crash during a partition, then the bytes and the FIN arrive after the restart, beside a new connection", () => {
+    const machines = connected().cut().write("n2", "old").stop("n2", "crash").run(5).start("n2").listen().heal();
+    machines.call("n1", "connect", { id: 2, local: { ...places.n1, port: 40_001 }, remote: places.n2 }).run(5);
+    machines.call("n1", "close").write("n1", "new", { id: 2 }).run(100);
+    const kindsOf = (id) => machines.events.n1.filter((event) => event.id === id).map(({ kind }) => kind);
+    expect([kindsOf(1), kindsOf(2)]).toEqual([["data", "end"], ["connected"]]);
+    expect(machines.seen("n2")).toEqual(["accepted", "data"]);
   });
 
   test.each([

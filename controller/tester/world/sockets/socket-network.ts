@@ -33,6 +33,8 @@ type Process = {
   readonly node: string;
   readonly listeners: Map<number, Listening>;
   readonly connections: Map<number, TcpEndpoint>;
+  /** The established connections that it has not accepted yet, as during a pause. They are among `connections` too. */
+  readonly acceptQueue: Map<number, TcpEndpoint>;
   /** The events that wait for its next turn. */
   events: SocketEvent[];
   /** Counts down from 0, since the program numbers its own sockets upwards. */
@@ -80,6 +82,8 @@ export class SocketNetwork {
 
   /** The node's process has died. */
   stop(node: string, kind: "crash" | "power-cut"): void {
+    // Linux resets the connections that wait at a listener when it closes.
+    if (kind === "crash") for (const endpoint of this.#processOf(node).acceptQueue.values()) endpoint.abort();
     this.#processes.delete(node);
     if (kind === "power-cut") this.#wire.unpowered.add(node);
     for (const endpoint of this.#endpointsOf(node)) {
@@ -103,6 +107,9 @@ export class SocketNetwork {
       case "connect":
         this.#connect(process, id, call.local, call.remote);
         break;
+      case "accept":
+        process.acceptQueue.delete(id);
+        break;
       case "send":
         this.#sendDatagram(process, id, call);
         break;
@@ -110,7 +117,7 @@ export class SocketNetwork {
         endpoint?.write(atob(call.base64));
         break;
       case "read":
-        endpoint?.extendWindow(call.bytes);
+        endpoint?.noteRead(call.bytes);
         break;
       case "keepAlive":
         endpoint?.setKeepAlive(call.keepAlive);
@@ -122,6 +129,7 @@ export class SocketNetwork {
       case "reset":
         process.listeners.delete(id);
         process.connections.delete(id);
+        process.acceptQueue.delete(id);
         if (call.call === "close") endpoint?.close();
         else endpoint?.abort();
         break;
@@ -163,6 +171,7 @@ export class SocketNetwork {
         process.lastAcceptedId -= 1;
         acceptedId = process.lastAcceptedId;
         process.connections.set(acceptedId, endpoint);
+        process.acceptQueue.set(acceptedId, endpoint);
         this.#post(process, { id, kind: "accepted", acceptedId, local, remote });
       }
     };
@@ -230,6 +239,7 @@ export class SocketNetwork {
       node,
       listeners: new Map(),
       connections: new Map(),
+      acceptQueue: new Map(),
       events: [],
       lastAcceptedId: 0,
     };

@@ -5,7 +5,7 @@
  * order and once. So a cut only stalls a connection: the first retransmission after the heal resumes it.
  *
  * An end that is gone answers every segment with a reset, and that is all that its peer ever learns of it. After a crash the
- * kernel also sends a reset by itself. After a power cut nothing is sent, so the peer stays half open until it sends something
+ * kernel closes the end, see `orphan`. After a power cut nothing is sent, so the peer stays half open until it sends something
  * and the machine is back.
  */
 
@@ -41,6 +41,8 @@ const secondUs = 1_000_000;
 const segmentBytesMax = 64 << 10;
 /** The preload writes no more than this ahead of the peer's reads. */
 const windowBytes = 1 << 20;
+/** Each update of the window wakes the peer's program, so it is sent only after this much was read. */
+const windowUpdateBytes = 256 << 10;
 /** How long a closed end still acknowledges the peer's FIN and window updates: Linux's `tcp_fin_timeout`. */
 const lingerUs = 60 * secondUs;
 
@@ -72,6 +74,12 @@ export class TcpEndpoint {
   /** In order. */
   #unacknowledged: Segment[] = [];
   #hasEnded = false;
+  /** Set if the FIN is due to the death of the process, which had not ended its half. Never reset. */
+  #isCutShort = false;
+  /** The bytes that were passed on, and that the program has not read. */
+  #unreadBytes = 0;
+  /** The bytes that the program has read since the last window update. */
+  #unreportedBytes = 0;
   /** How many more bytes the peer has room for. */
   #freeBytes = windowBytes;
   /** The segments that were passed on. */
@@ -88,6 +96,11 @@ export class TcpEndpoint {
     this.#parts = parts;
   }
 
+  /** Whether the peer's FIN is due to a crash. A real end cannot know this, so it is only for the bench's own clients. */
+  get isPeerCutShort(): boolean {
+    return this.#peer === null ? false : this.#peer.#isCutShort;
+  }
+
   connect(findPeer: () => TcpEndpoint | null, trace?: PacketTrace): void {
     this.#findPeer = findPeer;
     this.#send({ kind: "connected" }, trace);
@@ -101,9 +114,13 @@ export class TcpEndpoint {
     }
   }
 
-  /** Lets the peer send this many more bytes. */
-  extendWindow(bytes: number): void {
-    if (this.#state === "open") this.#send({ kind: "window", bytes });
+  /** The program has read this many more bytes, which makes room for the peer. */
+  noteRead(bytes: number): void {
+    this.#unreadBytes -= bytes;
+    this.#unreportedBytes += bytes;
+    if (this.#state !== "open" || this.#unreportedBytes < windowUpdateBytes) return;
+    this.#send({ kind: "window", bytes: this.#unreportedBytes });
+    this.#unreportedBytes = 0;
   }
 
   /** Sends a FIN. The other direction stays open. */
@@ -139,9 +156,15 @@ export class TcpEndpoint {
     onGone?.();
   }
 
-  /** The process has died. What it had closed is still delivered. */
+  /**
+   * The process has died. As in Linux's `tcp_close`, a FIN follows the written bytes, unless received bytes are unread: then
+   * the connection is reset. So is one in its handshake. What the process had closed is still delivered.
+   */
   orphan(): void {
-    if (this.#state !== "closed") this.abort();
+    if (this.#state === "closed" || this.#state === "gone") return;
+    this.#isCutShort = !this.#hasEnded;
+    if (this.#state === "opening" || this.#unreadBytes > 0) this.abort();
+    else this.close();
   }
 
   /** Linux rejects values below 1, and Node ignores that error. */
@@ -200,6 +223,7 @@ export class TcpEndpoint {
     for (let next = this.#takeNext(); next !== undefined; next = this.#takeNext()) {
       next.trace?.arrive();
       if (next.content.kind === "window") this.#freeBytes += next.content.bytes;
+      if (next.content.kind === "data") this.#unreadBytes += next.content.data.length;
       if (this.#state === "open" && next.number > 0) this.#parts.emit(next.content);
     }
     this.#restartKeepAlive();

@@ -7,6 +7,8 @@
 let calls = [];
 /** @type {Map<number, Buffer[]>} By socket: the bytes of its write among these calls. */
 const openWrites = new Map();
+/** @type {Map<number, { call: "read", id: number, bytes: number }>} By socket: its read among these calls, which may still grow. */
+const openReads = new Map();
 
 /** @param {SocketCall} call */
 function callSocket(call) {
@@ -26,6 +28,16 @@ function writeSocket(id, bytes) {
   chunks.push(Buffer.from(bytes));
 }
 
+/** @type {(id: number, bytes: number) => void} */
+function readSocket(id, bytes) {
+  const read = openReads.get(id) ?? { call: "read", id, bytes: 0 };
+  if (!openReads.has(id)) {
+    openReads.set(id, read);
+    calls.push(read);
+  }
+  read.bytes += bytes;
+}
+
 /** @returns {SocketCall[]} The calls as the bench expects them. */
 function takeCalls() {
   /** @type {SocketCall[]} */
@@ -34,7 +46,8 @@ function takeCalls() {
   );
   calls = [];
   openWrites.clear();
+  openReads.clear();
   return taken;
 }
 
-module.exports = { callSocket, takeCalls, writeSocket };
+module.exports = { callSocket, readSocket, takeCalls, writeSocket };

@@ -10,7 +10,7 @@ const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { createRandom } = require("../seeded.cjs");
 const { inStep } = require("./handles.cjs");
-const { callSocket } = require("./socket-calls.cjs");
+const { readSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = defined(nativeBinding("stream_wrap"));
 
@@ -18,8 +18,6 @@ const random = createRandom("sockets/");
 const shares = { cut: 1 / 8, delayed: 1 / 16 };
 /** The size of Node's reads. */
 const readBytesMax = 64 << 10;
-/** The peer may send more each time that the program has read this much. */
-const windowUpdateBytes = 256 << 10;
 
 class StreamReader {
   bytesRead = 0;
@@ -34,8 +32,6 @@ class StreamReader {
   /** @type {number | null} The end of the stream, or the error, that follows the unread bytes. Never changes again. */
   #ending = null;
   #isScheduled = false;
-  /** The value of `bytesRead` at the last window update. */
-  #reportedBytes = 0;
 
   /**
    * @param {TcpHandle} handle
@@ -107,10 +103,7 @@ class StreamReader {
     const length = random() < shares.cut ? 1 + Math.floor(random() * available) : available;
     this.#unread = length < all.length ? [all.subarray(length)] : [];
     this.bytesRead += length;
-    if (this.bytesRead - this.#reportedBytes >= windowUpdateBytes) {
-      callSocket({ call: "read", id: this.#idOf(), bytes: this.bytesRead - this.#reportedBytes });
-      this.#reportedBytes = this.bytesRead;
-    }
+    readSocket(this.#idOf(), length);
     return all.subarray(0, length);
   }
 

@@ -268,6 +268,7 @@ class TcpSocket {
     socket.#remote = remote;
     inStep(this.#context, () => {
       if (this.#isClosed) return void handle.reset();
+      callSocket({ call: "accept", id: acceptedId });
       this.#handle.onconnection(0, handle);
       adaptHttpServer(handle);
     });
