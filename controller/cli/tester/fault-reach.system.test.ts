@@ -32,6 +32,7 @@ async function testIds(source: string, options: string, format = "--json") {
 const storing = (...steps: readonly string[]) => `const store = (id) => { ${steps.join("; ")} };`;
 const [write, flushFile] = ['fs.writeFileSync(file + ".tmp", id)', 'flush(file + ".tmp")'];
 const [rename, flushNames] = ['fs.renameSync(file + ".tmp", file)', "flush(process.env.ADRIFT_DATA)"];
+const flushData = 'fs.fdatasyncSync(fs.openSync(file, "r"))';
 /** Only the stops at file operations are left. */
 const early = "--nemesis-interval 5.9";
 
@@ -40,6 +41,7 @@ test.each([
   ["flushes nothing", "valid", "crash", storing(write, rename)],
   ["does not flush the file", "invalid", "power-cut", storing(write, rename, flushNames)],
   ["does not flush the directory", "invalid", "power-cut", storing(write, flushFile, rename)],
+  ["follows its rename only with fdatasync", "invalid", "power-cut", storing(write, flushFile, rename, flushData)],
   [
     "rewrites its file as it starts",
     "invalid",

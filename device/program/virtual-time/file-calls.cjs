@@ -4,7 +4,7 @@
  * bench knows what was not flushed, and can kill the process between any two calls, even synchronous ones.
  */
 
-/** @import { FileCall } from "../protocol/files.ts" */
+/** @import { FileCall, FlushScope } from "../protocol/files.ts" */
 /** @import { FileFunctions, FsBinding, Job, Method, NativePath, Position } from "./internals.ts" */
 const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");
 const { basename, dirname, join, relative, resolve, sep } = require("node:path");
@@ -43,8 +43,8 @@ const reporters = {
   writeString: ([descriptor, , position], length) => noteWrite(descriptor, position, length),
   writeFileUtf8: ([file, text]) => typeof file === "number" && noteWrite(file, null, Buffer.byteLength(text)),
   ftruncate: ([descriptor, length]) => descriptors.has(descriptor) && report({ call: "truncate", descriptor, length }),
-  fsync: ([descriptor]) => noteFlush(descriptor),
-  fdatasync: ([descriptor]) => noteFlush(descriptor),
+  fsync: ([descriptor]) => noteFlush(descriptor, "all"),
+  fdatasync: ([descriptor]) => noteFlush(descriptor, "data"),
   rename: ([from, to]) => noteNaming("rename", from, to),
   link: ([from, to]) => noteNaming("link", from, to),
   unlink: ([path]) => noteChange("remove", path),
@@ -184,7 +184,8 @@ function noteOpen(given, flags, descriptor) {
     descriptor,
     creates: has(O_CREAT),
     truncates: has(O_TRUNC),
-    flushes: has(O_DSYNC | O_SYNC),
+    // On Linux, O_SYNC includes the bit of O_DSYNC.
+    flushes: has(O_SYNC & ~O_DSYNC) ? "all" : has(O_DSYNC) ? "data" : null,
   });
 }
 
@@ -194,9 +195,9 @@ function noteWrite(descriptor, position, length) {
   report({ call: "write", descriptor, position: (position ?? -1) >= 0 ? Number(position) : null, length });
 }
 
-/** @param {number} descriptor */
-function noteFlush(descriptor) {
-  if (descriptors.has(descriptor)) report({ call: "flush", descriptor });
+/** @type {(descriptor: number, scope: FlushScope) => void} */
+function noteFlush(descriptor, scope) {
+  if (descriptors.has(descriptor)) report({ call: "flush", descriptor, scope });
 }
 
 /** @type {(call: "rename" | "link", from: NativePath, to: NativePath) => void} */

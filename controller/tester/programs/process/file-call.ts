@@ -7,6 +7,7 @@ import type { FileCall } from "../../../../device/program/protocol/files.ts";
 const path = z.array(z.string().refine((name) => !/^\.{0,2}$|[/\0]/.test(name) && !/(^|\\)\.\.(\\|$)/.test(name)));
 const descriptor = z.int();
 const size = z.int().nonnegative();
+const scope = z.literal(["all", "data"]);
 
 const fileCall: z.ZodType<FileCall> = z.discriminatedUnion("call", [
   z.object({
@@ -15,11 +16,11 @@ const fileCall: z.ZodType<FileCall> = z.discriminatedUnion("call", [
     descriptor: descriptor.nullable(),
     creates: z.boolean(),
     truncates: z.boolean(),
-    flushes: z.boolean(),
+    flushes: scope.nullable(),
   }),
   z.object({ call: z.literal("write"), descriptor, position: size.nullable(), length: size }),
   z.object({ call: z.literal("truncate"), descriptor, length: size }),
-  z.object({ call: z.literal("flush"), descriptor }),
+  z.object({ call: z.literal("flush"), descriptor, scope }),
   z.object({ call: z.literal(["rename", "link"]), source: path.nullable(), path }),
   z.object({ call: z.literal(["mkdir", "remove", "copy"]), path }),
 ]);

@@ -13,8 +13,13 @@ import type { Fate, Operation } from "./operation.ts";
 /** An operation on a file's content. */
 export type Change = Extract<Operation, { readonly kind: "write" | "truncate" }>;
 
+type Write = Extract<Change, { readonly kind: "write" }>;
+
 /** A truncation, or the part of a write that lies in one sector. */
 type Piece = { readonly change: Change; readonly part: Change };
+
+/** The smallest block of ext4. */
+const blockBytes = 1_024;
 
 /** A regular file. */
 export class CachedFile {
@@ -27,6 +32,11 @@ export class CachedFile {
   /** What a program reads. Valid until the next change. */
   get bytes(): Uint8Array {
     return this.#cached.bytes;
+  }
+
+  /** Whether the unflushed changes, if any, need neither a new size nor a new block. */
+  get isOnlyOverwritten(): boolean {
+    return this.#unflushed.every((change) => change.kind === "write" && this.#stored.hasBlocksFor(change));
   }
 
   change(change: Change): void {
@@ -81,11 +91,18 @@ function withHoles(pieces: readonly Piece[], random: Random): ReadonlySet<Piece>
   return new Set(pieces.filter(isKept));
 }
 
+function blocksOf({ position, bytes }: Write): readonly number[] {
+  const first = Math.floor(position / blockBytes);
+  return Array.from({ length: Math.ceil((position + bytes.length) / blockBytes) - first }, (_, at) => first + at);
+}
+
 /** Bytes that grow by doubling. */
 class Content {
   /** Zeros from `#length` on. */
   #buffer = new Uint8Array(0);
   #length = 0;
+  /** By block, `true` if it was written. The others are holes. */
+  #isAllocated: boolean[] = [];
 
   get bytes(): Uint8Array {
     return this.#buffer.subarray(0, this.#length);
@@ -96,7 +113,15 @@ class Content {
     else {
       this.growFor(change);
       this.#buffer.set(change.bytes, change.position);
+      for (const block of blocksOf(change)) this.#isAllocated[block] = true;
     }
+  }
+
+  /** Whether a write lies within the size, and fills no hole. */
+  hasBlocksFor(write: Write): boolean {
+    return (
+      write.position + write.bytes.length <= this.#length && blocksOf(write).every((block) => this.#isAllocated[block])
+    );
   }
 
   /** Makes room for a write, and returns whether that was necessary. */
@@ -111,6 +136,7 @@ class Content {
     const copy = new Content();
     copy.#buffer = this.bytes.slice();
     copy.#length = this.#length;
+    copy.#isAllocated = this.#isAllocated.slice();
     return copy;
   }
 
@@ -121,6 +147,7 @@ class Content {
       this.#buffer = larger;
     }
     this.#buffer.fill(0, length, this.#length);
+    this.#isAllocated.splice(Math.ceil(length / blockBytes));
     this.#length = length;
   }
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { join } from "node:path";
-import type { FileCall } from "../../../../device/program/protocol/files.ts";
+import type { FileCall, FlushScope } from "../../../../device/program/protocol/files.ts";
 import { readBytes } from "../../../base/file-system.ts";
 import type { FileTree, Inode } from "./file-tree.ts";
 import type { Operation, Path } from "./operation.ts";
@@ -19,7 +19,7 @@ export class UnreportedChange extends Error {
 }
 
 /** `path` is where the inode was last found. */
-type OpenFile = { readonly inode: Inode; path: Path; readonly flushes: boolean };
+type OpenFile = { readonly inode: Inode; path: Path; readonly flushes: FlushScope | null };
 
 type Call<Name> = FileCall & { readonly call: Name };
 
@@ -75,11 +75,17 @@ export class CallDecoder {
     // A file without a name is gone when its process ends.
     if (open === undefined || path === undefined) return;
     const { inode, flushes } = open;
-    if (call.call === "flush") yield { kind: "flush", path };
+    // ext4 commits its journal at any flush of a directory.
+    const flush = (scope: FlushScope): Operation => ({
+      kind: "flush",
+      path,
+      isDataOnly: scope === "data" && inode.kind === "file",
+    });
+    if (call.call === "flush") yield flush(call.scope);
     else if (call.call === "truncate") yield { kind: "truncate", path, length: call.length };
     else if (inode.kind === "file") {
       yield* this.#written(path, inode.bytes, call);
-      if (flushes) yield { kind: "flush", path };
+      if (flushes !== null) yield flush(flushes);
     }
   }
 

@@ -62,6 +62,11 @@ test.each([
   ],
   ['await files.writeFile("a", "ab", { flush: true });', [...written, "flush a"]],
   ['fs.writeSync(fs.openSync("a", "as"), "ab");', [...written, "flush a"]],
+  ['await files.writeFile("a", "ab"); await (await files.open("a")).datasync();', [...written, "flush the data of a"]],
+  [
+    'const { O_CREAT, O_DSYNC, O_WRONLY } = fs.constants; fs.writeFileSync("a", "ab", { flag: O_CREAT | O_DSYNC | O_WRONLY });',
+    [...written, "flush the data of a"],
+  ],
   ...['execFileSync("sync", ["a"])', 'execSync("true && sync a")'].map((call) => [
     `fs.writeFileSync("a", "ab"); require("node:child_process").${call};`,
     [...written, "flush a", "flush the data directory"],

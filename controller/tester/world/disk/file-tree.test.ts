@@ -8,6 +8,7 @@ import type { Operation } from "./operation.ts";
 function operationOf(line: string): Operation {
   const [kind, first = "", second = "", text = ""] = line.split(" ");
   const pathOf = (name: string) => name.split("/").filter((part) => part !== ".");
+  if (kind === "fdatasync") return { kind: "flush", path: pathOf(first), isDataOnly: true };
   if (kind === "rename" || kind === "link") return { kind, source: pathOf(first), path: pathOf(second) };
   return { kind, path: pathOf(first), length: Number(second), position: Number(second), bytes: Buffer.from(text) };
 }
@@ -67,6 +68,13 @@ describe("a power cut", () => {
     expect(outcomes(...renamed)).toEqual(["a=new", "a=old t=new"]);
     expect(outcomes(...renamed, "flush .")).toEqual(["a=new"]);
     expect(outcomes(...renamed, "flush a")).toEqual(["a=new"]);
+  });
+
+  test("can undo a rename after an fdatasync that needs no new size or block, but keeps the content", () => {
+    const renamed = [...temporary, "fdatasync t", "rename t a"];
+    expect(outcomes(...renamed, "fdatasync a")).toEqual(["a=new", "a=old t=new"]);
+    expect(outcomes(...renamed, "write a 0 N", "fdatasync a")).toEqual(["a=New", "a=old t=New"]);
+    expect(outcomes(...renamed, "write a 3 er", "fdatasync a")).toEqual(["a=newer"]);
   });
 
   test("keeps no content for a flush of the directory", () => {

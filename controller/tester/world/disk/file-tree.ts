@@ -6,6 +6,8 @@
  *
  * - Flushing a directory stores the changes to its names.
  * - Flushing a file stores its content. As on ext4, it also stores the names by which that file has been reached so far.
+ * - `fdatasync` does so only if ext4 must commit its journal for it: if the file is new, or has a new size or block. Otherwise it
+ *   stores only those names that an earlier commit has covered.
  * - A rename is atomic, and the changes to one name are stored in order.
  * - A directory is renamed or removed only after all earlier changes to names.
  */
@@ -41,7 +43,9 @@ export class FileTree {
   readonly root = this.#newDirectory();
   /** The changes that no flush has covered, in order. */
   #nameChanges: NameChange[] = [];
-  /** The files with such changes, also those that have no name any more, and the bytes written to each. */
+  /** Those of them that follow the last flush at which ext4 commits its journal. */
+  readonly #uncommitted = new Set<NameChange>();
+  /** The files with unflushed content, also those that have no name any more, and the bytes written to each. */
   readonly #dirtyFiles = new Map<CachedFile, number>();
   #dirtyBytes = 0;
 
@@ -89,7 +93,7 @@ export class FileTree {
         this.#noteDirty(inode, operation.kind === "write" ? operation.bytes.length : 0);
         return true;
       case "flush":
-        if (inode !== undefined) this.#flush(operation.path, inode);
+        if (inode !== undefined) this.#flush(operation.path, inode, operation.isDataOnly === true);
         return inode !== undefined;
       default:
         return operation satisfies never;
@@ -106,6 +110,7 @@ export class FileTree {
     for (const { operation } of this.#nameChanges.splice(0)) fates.set(operation, "lost");
     for (const file of this.#dirtyFiles.keys())
       for (const [change, fate] of file.cutPower(random)) fates.set(change, fate);
+    this.#uncommitted.clear();
     this.#dirtyFiles.clear();
     this.#dirtyBytes = 0;
     forgetCachedNames(this.root);
@@ -122,15 +127,24 @@ export class FileTree {
     if (!namings.every((naming) => naming !== null)) return false;
     const followsAll = namings.some(({ directory, name }) => directory.names.get(name)?.kind === "directory");
     for (const naming of namings) assign(naming.directory.names, naming);
-    this.#nameChanges.push({ operation, namings, followsAll });
+    const change = { operation, namings, followsAll };
+    this.#nameChanges.push(change);
+    this.#uncommitted.add(change);
     return true;
   }
 
-  #flush(path: Path, inode: Inode): void {
+  #flush(path: Path, inode: Inode, isDataOnly: boolean): void {
+    if (!isDataOnly || this.#needsCommit(inode)) this.#uncommitted.clear();
     if (inode.kind === "file") this.#flushContent(inode);
     const way = new Set(path.map((_name, at) => this.find(path.slice(0, at + 1))));
     const isCovered = (naming: Naming): boolean => naming.directory === inode || way.has(naming.inode ?? undefined);
-    this.#storeNames(({ namings }) => namings.some(isCovered));
+    this.#storeNames((change) => !this.#uncommitted.has(change) && change.namings.some(isCovered));
+  }
+
+  /** Whether `fdatasync` commits the journal. In ext4, these changes advance the inode's `i_datasync_tid`, and a rename does not. */
+  #needsCommit(inode: Inode): boolean {
+    const creates = ({ operation, namings }: NameChange) => operation.kind === "create" && namings[0]?.inode === inode;
+    return inode.kind !== "file" || !inode.isOnlyOverwritten || [...this.#uncommitted].some(creates);
   }
 
   #flushContent(file: CachedFile): void {
@@ -144,6 +158,7 @@ export class FileTree {
     this.#dirtyBytes += bytes;
     if (this.#dirtyBytes <= unflushedBytesMax) return;
     for (const each of this.#dirtyFiles.keys()) this.#flushContent(each);
+    this.#uncommitted.clear();
     this.#storeNames(() => true);
   }
 

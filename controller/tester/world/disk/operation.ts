@@ -7,7 +7,9 @@ export type Path = readonly string[];
 
 /** One change, or a flush. */
 export type Operation = { readonly path: Path } & (
-  | { readonly kind: "create" | "mkdir" | "remove" | "flush" }
+  | { readonly kind: "create" | "mkdir" | "remove" }
+  /** `isDataOnly`: it is the `fdatasync` of a file, which may leave out the file's name. */
+  | { readonly kind: "flush"; readonly isDataOnly?: boolean }
   | { readonly kind: "symlink"; readonly target: string }
   | { readonly kind: "rename" | "link"; readonly source: Path }
   | { readonly kind: "truncate"; readonly length: number }
@@ -25,8 +27,9 @@ export function operationText(operation: Operation): string {
     case "mkdir":
     case "symlink":
     case "remove":
-    case "flush":
       return `${operation.kind} ${name}`;
+    case "flush":
+      return operation.isDataOnly === true ? `flush the data of ${name}` : `flush ${name}`;
     case "rename":
     case "link":
       return `${operation.kind} ${pathText(operation.source)} to ${name}`;
