@@ -8,6 +8,7 @@
 /** @import { FileFunctions, FsBinding, Job, Method, NativePath, Position } from "./internals.ts" */
 const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");
 const { basename, dirname, join, relative, resolve, sep } = require("node:path");
+const { isUint8Array } = require("node:util").types;
 const bench = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
 const { intercept, nativeBinding } = require("./intercept.cjs");
@@ -168,7 +169,7 @@ function splitWriteFileSync(binding) {
 
 /** @type {(given: NativePath, flags: number, descriptor: number | null) => void} */
 function noteOpen(given, flags, descriptor) {
-  const path = isInside(given) ? pathInside(realpathSync.native(given)) : null;
+  const path = isInside(given) ? pathInside(realpathSync.native(/** @type {string | Buffer} */ (given))) : null;
   descriptors.delete(descriptor);
   if (path === null) {
     if (flags & (O_WRONLY | O_RDWR | O_APPEND)) noteOutside(given, "write");
@@ -221,7 +222,7 @@ function noteChange(call, given) {
  * @type {(given: unknown, use: "read" | "write") => void}
  */
 function noteOutside(given, use) {
-  const path = resolve(String(given));
+  const path = absolutePath(given);
   if (isInside(path) || stateless.test(path) || reportedOutside.has(use + path)) return;
   reportedOutside.add(use + path);
   bench.send({ type: "outside", use, path });
@@ -232,15 +233,15 @@ function report(call) {
   if (!isReleased()) bench.ask({ type: "file", ...call });
 }
 
-/** @type {(value: unknown) => value is string | Buffer} Whether an argument is a path that begins with the data directory. */
+/** @type {(value: unknown) => value is NativePath} Whether an argument is a path that begins with the data directory. */
 function isInside(value) {
-  return (typeof value === "string" || Buffer.isBuffer(value)) && pathInside(resolve(String(value))) !== null;
+  return (typeof value === "string" || isUint8Array(value)) && pathInside(absolutePath(value)) !== null;
 }
 
 /** @type {(given: unknown) => string[] | null} Like `pathInside`, for a name that may be a symbolic link, or gone. */
 function nameInside(given) {
   if (!isInside(given)) return null;
-  const path = resolve(String(given));
+  const path = absolutePath(given);
   try {
     return pathInside(join(realpathSync.native(dirname(path)), basename(path)));
   } catch {
@@ -254,6 +255,11 @@ function pathInside(given) {
   const path = given.replace(/^\\\\\?\\/, "");
   if (path === root) return [];
   return path.startsWith(root + sep) ? relative(root, path).split(sep) : null;
+}
+
+/** @type {(given: unknown) => string} `String` would list the numbers of a plain `Uint8Array`. */
+function absolutePath(given) {
+  return resolve(String(isUint8Array(given) ? Buffer.from(given.buffer, given.byteOffset, given.length) : given));
 }
 
 module.exports = { reportFileCalls };

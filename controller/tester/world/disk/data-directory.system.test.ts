@@ -95,6 +95,11 @@ test.each([
     'fs.mkdirSync("d"); fs.writeFileSync("d/a", ""); fs.cpSync("d", "e", { recursive: true }); await files.cp("d", "f", { recursive: true });',
     ["mkdir d", "create d/a", "mkdir e", "create e/a", "mkdir f", "create f/a"],
   ],
+  [
+    `const [a, b, d] = ["a", "d/é", "d"].map((name) => new TextEncoder().encode("?" + name).subarray(1));
+     fs.writeFileSync(a, "ab"); await files.mkdir(d); fs.renameSync(a, b); await promisify(fs.unlink)(b);`,
+    [...written, "mkdir d", "rename a to d/é", "remove d/é"],
+  ],
   ['await files.rename("none", "a").catch(() => {}); await promisify(fs.unlink)("none").catch(() => {});', []],
 ])("the model follows `%s`", async (source, expected) => {
   const { directory, operations } = await follow(source);
