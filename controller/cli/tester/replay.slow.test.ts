@@ -47,6 +47,18 @@ test("a replay that differs names the run's version of Node, if that is another 
   );
 });
 
+test("a replay that differs does not blame the program if another release recorded the run", async () => {
+  writeFileSync(join(folder, "echo.mjs"), "export default () => ({ echo: ({ echo }) => ({ echo }) });");
+  await adrift("test -w echo --time-limit 1 echo.mjs".split(" "));
+  const path = join(folder, "runs/latest/run.json");
+  const record = JSON.parse(readFileSync(path, "utf8"));
+  const versions = { ...record.versions, adrift: "0.5.9" };
+  writeFileSync(path, JSON.stringify({ ...record, versions, fingerprint: "0123456789abcdef" }));
+  const { out } = await adrift(["replay", "latest"]);
+  expect(out).toMatch(/DIFFERENT.*Another release of Adrift recorded this run/s);
+  expect(out).not.toContain("Was the program changed");
+});
+
 const server = `#!/usr/bin/env node
 import http from "node:http";
 export default http.createServer((_request, response) => response.end()).listen(process.env.PORT);

@@ -45,15 +45,16 @@ function textOf(
   const title = `${comparisonWord(isSame, shell.out)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
   if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
   const isOwn = record.format === labels.at(-1) && record.versions.adrift === version;
-  const release = isOwn
-    ? ""
-    : " If not: another release of Adrift recorded this run, and its faults and times may differ.";
+  const cause = isOwn
+    ? "Was the program changed since?"
+    : "Another release of Adrift recorded this run. Its simulation may differ from this one's, even for an unchanged program. " +
+      "The stored verdict is not affected.";
   const threads = hasThreads === true ? "The program's own scheduler orders its threads, so its runs may differ. " : "";
   const node =
     record.versions.node === process.version
       ? ""
       : `Node ${printable(record.versions.node)} recorded this run. A Node.js program may run differently on ${process.version}.\n`;
-  return `${title}${differences.map(differenceText).join("")}${threads}Was the program changed since?${release}\n${node}`;
+  return `${title}${differences.map(differenceText).join("")}${threads}${cause}\n${node}`;
 }
 
 /** Repeats one node, and prints what it writes to standard error. */
