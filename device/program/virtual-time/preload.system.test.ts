@@ -1,5 +1,5 @@
 import { spawn } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
@@ -11,11 +11,11 @@ const preload = fileURLToPath(new URL("preload.cjs", import.meta.url));
 
 /** Runs the body of an asynchronous function, in real time if there is no seed. Returns its result, or the obstacle. */
 async function resultOf(source: string, seed?: number, startMs = 0): Promise<unknown> {
-  const cwd = temporaryFolder();
+  const cwd = realpathSync(temporaryFolder());
   const print = `console.log(JSON.stringify({ body: { result: await (async () => { ${source} })() } }));`;
   writeFileSync(join(cwd, "program.mjs"), prelude + print);
   const virtual = seed !== undefined && { NODE_OPTIONS: `-r ${JSON.stringify(preload)}`, ADRIFT_SEED: String(seed) };
-  const env = { ...process.env, ...virtual, ADRIFT_AT: String(startMs) };
+  const env = { ...process.env, ...virtual, ADRIFT_AT: String(startMs), ADRIFT_DATA: join(cwd, "data") };
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
@@ -115,6 +115,24 @@ test.runIf(hasSqlite)("SQLite computes other dates as in real time, and its rand
 
 test.runIf(hasSqlite)("a program that distrusts SQLite's schema asks for real time", async () => {
   expect(await resultOf(`${database} db.exec("pragma trusted_schema = off");`, 1)).toContain("trusted_schema");
+});
+
+const freshFile = `fs.mkdirSync("data"); fs.writeFileSync("data/a", "");`;
+
+test.each([
+  `fs.statSync(process.env.ADRIFT_DATA).mtimeMs`,
+  `fs.lstatSync(Buffer.from("data/a"), { bigint: true }).ctime`,
+  `fs.statSync(new URL("data/a", import.meta.url)).birthtimeMs`,
+  `fs.fstatSync(fs.openSync("data/a")).mtimeMs`,
+  `[fs.statSync("data/a"), fs.unlinkSync("data/a")][0].mtimeMs`,
+  `(fs.symlinkSync("data", "link", "junction"), fs.statSync("link/a").mtimeMs)`,
+])("a program that reads `%s` while it loads asks for real time", async (timestamp) => {
+  expect(await resultOf(`${freshFile} return ${timestamp};`, 1)).toBe("the program reads the timestamps of files");
+});
+
+test("a loading program may read the timestamps of its modules, and the sizes of its data", async () => {
+  const source = `${freshFile} return [fs.statSync("program.mjs").mtimeMs > 0, fs.statSync("data/a").size];`;
+  expect(await resultOf(source, 1)).toEqual(await resultOf(source));
 });
 
 test.each([
