@@ -177,7 +177,7 @@ test("given a recovered board that an adoption brings, then it does not start, a
   await stop("pi-1", "pi-3");
   expectRefusal();
 
-  // Without a running cluster the board starts, and from then on stops old boards as any restored one does.
+  // Without a running cluster the board starts, and stops the old boards that it meets, like any restored board.
   writeFileSync(note, "\n");
   start("pi-2");
   await expect.poll(() => existsSync(note), patience).toBe(false);

@@ -12,8 +12,8 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { isOfOtherCluster, settledIdOf } from "../cluster-identity.ts";
+import { collectStatuses } from "../mqtt/collect-statuses.ts";
 import type { Keys } from "../mqtt/keys.ts";
-import { overhearStatuses } from "../mqtt/overhear.ts";
 import { identifyLog } from "../storage/identify.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
 import { DataFolderError } from "./disk/data-folder-error.ts";
@@ -61,7 +61,7 @@ async function findRunningClusters(
   { cluster, board, brokers, timing }: BoardConfiguration,
   keys: Keys | null,
 ): Promise<readonly (string | null)[]> {
-  const statuses = await overhearStatuses({ cluster, brokers, name: board, keys }, timing.electionMaxMs + reportMs);
+  const statuses = await collectStatuses({ cluster, brokers, name: board, keys }, timing.electionMaxMs + reportMs);
   return statuses.flatMap(({ status }) =>
     status?.role === "leader" && status.replacedBy === undefined ? [status.founding ?? null] : [],
   );

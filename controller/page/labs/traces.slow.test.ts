@@ -77,7 +77,7 @@ test.each([
   expect(failure.facts.stuck).toContain(marked[0].name);
 });
 
-test("a message without a handler is told apart from an error that the code throws", () => {
+test("a message without a handler is distinguished from an error that the code throws", () => {
   const source = 'export default (node) => ({ broadcast: () => node.send("n2", { type: "copy" }) });';
   const { steps, failure } = traced(source, "best-effort");
   const step = steps.findLast(({ turn }) => turn?.error !== undefined);

@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { overhearStatuses } from "../../../../device/mqtt/overhear.ts";
+import { collectStatuses } from "../../../../device/mqtt/collect-statuses.ts";
 import { KeysError } from "../../../../device/mqtt/read-keys.ts";
 import { controllerName } from "../../../../device/transport/topics.ts";
 import { type Bench, parseBench } from "../../../../hardware/bench.ts";
@@ -92,7 +92,7 @@ export async function observeCluster<M extends Machine>(
 async function askCluster(bench: Bench, folder: string, log: Log): Promise<ObservedCluster> {
   const [reports, boots, residents, otherKeys] = await Promise.all([
     askBoards(bench, folder, log),
-    unlessUnreachable(() => overhearBoots(bench, folder)),
+    unlessUnreachable(() => collectBoots(bench, folder)),
     readResidents(bench, folder),
     findOtherKeys(bench, folder),
   ]);
@@ -119,9 +119,9 @@ async function findOtherKeys(bench: Bench, folder: string): Promise<readonly str
   return (await Promise.all([boardsWithOtherKeys(bench, folder), ...rejecting])).flat();
 }
 
-async function overhearBoots(bench: Bench, folder: string): Promise<ObservedCluster["boots"]> {
+async function collectBoots(bench: Bench, folder: string): Promise<ObservedCluster["boots"]> {
   const listening = { cluster: bench.cluster, name: controllerName, ...rackAccess(bench, folder) };
-  const all = await overhearStatuses(listening, patient(statusMsMax));
+  const all = await collectStatuses(listening, patient(statusMsMax));
   // A copy of a card reports too, until it has noticed its original. It never gets a leader.
   const led = all.filter(({ status }) => status?.leader !== null);
   return new Map([...all, ...led].map(({ from, boot }) => [from, boot]));

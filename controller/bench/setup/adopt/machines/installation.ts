@@ -20,7 +20,7 @@ export type Installation = {
   readonly unreadable: string | null;
   /** Whose log it has; `null` without a readable one. */
   readonly owner: Pick<BootRecord, "cluster" | "board" | "member"> | null;
-  /** What tells its cluster from others of the same name; `null` if its log has none. */
+  /** What distinguishes its cluster from others of the same name; `null` if its log has none. */
   readonly founding: ClusterIdentity | null;
   /** Whether it has, or may have, stored an entry of the log. */
   readonly hasEntries: boolean;

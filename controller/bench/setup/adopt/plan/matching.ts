@@ -10,7 +10,7 @@ import { type BenchText, namesIn, withAddress, withBoard } from "./bench-edits.t
 import type { Draft } from "./draft.ts";
 import { runsElsewhere } from "./misfits.ts";
 import { brokerAddress, freeName, ownNameOf } from "./new-bench.ts";
-import { answers, type Bootstrap, isSilent, membersOf, type Observed } from "./observed.ts";
+import { answers, type Bootstrap, hasHostKeyOf, isSilent, membersOf, type Observed } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 
 /** The machine of each named board. */
@@ -106,10 +106,6 @@ function namesWholeCluster({ machines, bench, cluster }: Observed, named: readon
 function hasIpOf(machine: Machine, name: string, { bench }: Observed): boolean {
   const board = bench.boards.find((each) => each.name === name);
   return board !== undefined && isIP(board.address ?? "") !== 0 && isAt(machine, board);
-}
-
-function hasHostKeyOf({ hostKeys }: Machine, board: string, observed: Observed): boolean {
-  return observed.hostKeys.get(board)?.some((key) => hostKeys.includes(key)) === true;
 }
 
 /** Whether a board's address leads to this machine. */

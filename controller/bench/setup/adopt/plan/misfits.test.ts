@@ -26,7 +26,7 @@ describe("given a Pi that has missed new keys", () => {
     rack.pis.push(three);
   });
 
-  test("then it is told to take them, also with --set-aside, and its board is told the running cluster", () => {
+  test("then the refusal advises --new-keys, also with --set-aside, and that plan names the running cluster", () => {
     expect(() => rack.plan([three], { setAside: true })).toThrow(/this cluster's data, but other keys.*--new-keys/);
     expect(installs(rack.plan([three], { newKeys: true }))).toMatchObject([{ setsAside: false, runningCluster: "f0" }]);
   });

@@ -7,7 +7,7 @@ import { isInAgreement, leaderOf } from "../../../cluster/agreement.ts";
 import { isSameAuthority } from "../../../keys/authority-id.ts";
 import { boardOnDisk, dataPath, type Installation, noData } from "../machines/installation.ts";
 import type { Machine } from "../machines/machine.ts";
-import type { Observed, ObservedCluster } from "./observed.ts";
+import { hasHostKeyOf, type Observed, type ObservedCluster } from "./observed.ts";
 import { refuse } from "./obstacles.ts";
 
 /** What is wrong with a machine's data. */
@@ -173,8 +173,7 @@ function isOfRunningCluster({ founding }: Machine, { cluster }: Observed): boole
 }
 
 /** Whether a machine with other keys is a board of the bench that no other machine is recorded as. */
-function mayBeOurs(machine: Machine, { hostKeys }: Observed): boolean {
-  const recorded = hostKeys.get(boardOnDisk(machine) ?? "");
-  if (recorded === undefined) return false;
-  return recorded.length === 0 || recorded.some((key) => machine.hostKeys.includes(key));
+function mayBeOurs(machine: Machine, observed: Observed): boolean {
+  const board = boardOnDisk(machine) ?? "";
+  return observed.hostKeys.get(board)?.length === 0 || hasHostKeyOf(machine, board, observed);
 }

@@ -79,6 +79,11 @@ export function isSilent(cluster: ObservedCluster, board: string): boolean {
   return !answers(cluster, board) && !cluster.otherKeys.includes(board);
 }
 
+/** Whether a machine has one of a board's recorded host keys. A copy of its card has them too. */
+export function hasHostKeyOf({ hostKeys }: Machine, board: string, observed: Observed): boolean {
+  return observed.hostKeys.get(board)?.some((key) => hostKeys.includes(key)) === true;
+}
+
 /** The boards in the latest configuration that a board reports. Without a report, those of the bench. */
 export function membersOf({ bench, cluster }: Observed): Readonly<Record<"voters" | "all", readonly string[]>> {
   const status = bestStatus(cluster.statuses);

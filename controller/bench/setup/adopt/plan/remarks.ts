@@ -25,7 +25,7 @@ export function lostRecords(draft: Draft): readonly string[] {
     : [`${loss}: no running member has all of ${partitionsText(partitions)}. ${cure}`];
 }
 
-/** While the original is off, nothing tells an earlier copy of a card from a board that has moved. */
+/** While the original is off, an earlier copy of a card looks like a board that has moved. */
 export function risksOfCopies(draft: Draft): readonly string[] {
   const returning = returningBoards(draft);
   const moved = movedBoards(draft).flatMap(({ board }) => (returning.includes(board) ? [board] : []));

@@ -17,7 +17,7 @@ export type Listening = {
 };
 
 /** The statuses that running boards publish within this time, in their order. Brokers that cannot be reached add none. */
-export async function overhearStatuses(
+export async function collectStatuses(
   { cluster, brokers, name, keys }: Listening,
   forMs: number,
 ): Promise<readonly StatusEnvelope[]> {
