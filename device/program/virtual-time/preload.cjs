@@ -71,6 +71,7 @@ function install() {
   require("./clocks.cjs").replaceClocks();
   require("./randomness.cjs").replaceRandomness();
   require("./files.cjs").delayFiles();
+  require("./timestamps.cjs").watchTimestamps();
   require("./thread-pool.cjs").delayThreadPool();
   require("./sqlite.cjs").adaptSqlite();
   syncBuiltinESMExports();
