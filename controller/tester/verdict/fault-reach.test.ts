@@ -46,11 +46,8 @@ test("a node with nothing to send or to flush has passed its faults", () => {
   expect(judgeFaults({ faults: ["crash"] }, resultWith(["crash"], ["connections", "unfollowed files"]))).toEqual([]);
 });
 
-test("a lost message is evidence despite a socket, but not if the nodes connect to each other", () => {
+test.each(["sockets", "connections"])("a lost message is no evidence if the nodes also have %s", (way) => {
   const asked = { faults: ["partition"] };
-  const withSocket = resultWith(asked.faults, ["sockets"], [lostMessage]);
-  expect([judgeFaults(asked, withSocket), evidenceOf(withSocket).effects]).toEqual([[], { messagesLostAtCuts: 1 }]);
-  expect(judgeFaults(asked, resultWith(asked.faults, ["connections"], [lostMessage]))).toMatchObject([
-    { verdict: "unknown" },
-  ]);
+  expect(judgeFaults(asked, resultWith(asked.faults, [], [lostMessage]))).toEqual([]);
+  expect(judgeFaults(asked, resultWith(asked.faults, [way], [lostMessage]))).toMatchObject([{ verdict: "unknown" }]);
 });

@@ -67,15 +67,13 @@ export function nemesisKind(kind: string): string {
 
 /** The kinds of faults that have happened, but that the program has escaped. */
 export function unreachedKinds(result: Recorded): readonly IdleFault[] {
-  // Sockets without a connection between nodes may be for metrics or a database, if the nodes also send through the bench.
-  const isHarmless = ({ way }: Bypass): boolean => way === "sockets" && flightsBetweenNodes(result).length > 0;
   const ofSocket = flightsBetweenNodes(result).find(isOfSocket);
   const simulated: readonly Bypass[] = ofSocket === undefined ? [] : [{ node: ofSocket.by, way: "simulated sockets" }];
   const bypasses = [...(result.bypasses ?? []), ...simulated].filter(
     (bypass, at, all) => all.findIndex(({ way }) => way === bypass.way) === at,
   );
   return [...new Set(result.faults.map(({ kind }) => nemesisKind(kind)))].flatMap((kind) => {
-    const bypass = bypasses.find((each) => escapes[each.way].kinds.includes(kind) && !isHarmless(each));
+    const bypass = bypasses.find((each) => escapes[each.way].kinds.includes(kind));
     return bypass === undefined ? [] : { kind, why: escapes[bypass.way].why(bypass) };
   });
 }
