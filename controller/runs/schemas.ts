@@ -12,7 +12,7 @@ import { workloadNames } from "../experiment/programs/workload-names.ts";
 import type { DrawnEntry } from "../tester/plan/faults/kinds.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
-export const labels = [1, 4, 6, 7, 8, 9] as const;
+export const labels = [1, 4, 6, 7, 8, 9, 10] as const;
 
 const anyRecord = z.object({
   format: z.literal(labels),
@@ -73,6 +73,7 @@ export const testVerdictSchema = z.object({
 /** Not `z.object`, which would change the order of the fields, and with it the events of a replay. */
 const request = z.custom<Body>((value) => isObject(value) && isText(value["type"]));
 const requests = z.array(request);
+const amount = z.int().min(0);
 
 /** The part of a run that a shrunk one keeps. The parser of experiments checks the entries. */
 const variant = z.object({
@@ -92,10 +93,17 @@ export const requestScriptSchema = z.object({
   changedOutcomes: z
     .array(z.object({ request, ending: z.string(), outcome: z.literal(["ok", "fail", "info"]) }))
     .optional(),
+  ending: z
+    .object({
+      demands: z.object({ recoveryMs: z.int().min(1), mustRecover: z.boolean(), mustAnswer: z.boolean() }),
+      laterReads: requests,
+      doubts: z.array(z.array(z.array(amount)).nullable()),
+    })
+    .optional(),
+  baseline: z.array(z.object({ kind: z.string(), nodes: amount, steadyNodes: amount })).optional(),
   variant: variant.optional(),
 });
 
-const amount = z.int().min(0);
 const board = z.string().regex(/^\w+$/);
 const boards = z.array(board);
 const step = z.object({ board, isBatched: z.boolean() });

@@ -16,6 +16,7 @@ import { localAddresses } from "./programs/local-ports.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import { loadProgram } from "./programs/modules/load-program.ts";
 import type { ReportedRun } from "./report/figures.ts";
+import { measureBaseline } from "./run/baseline-run.ts";
 import type { RunWatcher } from "./run/driver.ts";
 import { executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { readLogs, restoreLogs } from "./run/node-logs.ts";
@@ -188,16 +189,20 @@ async function runSeeds(
 ): Promise<ReportedRun> {
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
+  const quiet = { onProgress: () => undefined, isInterrupted: watcher.isInterrupted };
+  const baseline = await measureBaseline({ ...settings, isRealTime: realTime !== null }, (calm) =>
+    runOne(calm, { cleanup: tools.cleanup, logFolder: tools.logFolder, watcher: quiet }),
+  );
   const run = async (seed: number, onMessage?: MessageLog) => {
     restoreLogs(tools.logFolder, []);
     const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
     const openJournal = () => watcher.openJournal?.(unfinished);
-    const seeded = { ...settings, seed, isRealTime: realTime !== null, onMessage, tried };
+    const seeded = { ...settings, baseline, seed, isRealTime: realTime !== null, onMessage, tried };
     return withUndeliveredFailed(await runOne(seeded, { ...tools, openJournal }));
   };
   const shrink = (original: VariantRun, seed: number, runMs: number) =>
     smallestFailure(original, {
-      settings: { ...settings, seed, isRealTime: false },
+      settings: { ...settings, baseline, seed, isRealTime: false },
       tools,
       runMs,
       runOne,

@@ -36,6 +36,18 @@ export function httpTypeOf({ method, path }: HttpRequest): string {
   return `${method} /${/^\/([^/?\d]*)(?:[/?]|$)/.exec(path)?.[1] ?? ""}`;
 }
 
+/**
+ * The routes to which a request may belong, the narrowest first. That is its method and path, without the query and the segments
+ * with digits: `POST /carts/…/items`. An id may also look like a word, so the wider routes leave out further segments.
+ */
+export function httpRoutesOf({ method, path }: HttpRequest): readonly string[] {
+  const [, ...given] = path.replace(/\?.*/s, "").split("/");
+  const segments = given.map((each) => (/\d/.test(each) && !/^v\d$/.test(each) ? "…" : each));
+  const withOneId = segments.map((_, at) => segments.with(at, "…")).reverse();
+  const starts = segments.map((_, at) => [...segments.slice(0, at), "…"]).reverse();
+  return [...new Set([segments, ...withOneId, ...starts].map((route) => `${method} /${route.join("/")}`))];
+}
+
 /** Whether a client's message stands for an HTTP request. */
 export function isHttpRequest(body: Body): body is Body & HttpRequest {
   const { type, method, path } = body;

@@ -87,6 +87,22 @@ test("a route that always fails leaves the verdict unknown, and other errors get
   expect([verdict, caveats.join()]).toEqual(["valid", expect.stringContaining("1 request got an error status")]);
 });
 
+test.each([
+  ["virtual", ""],
+  ["real", "--real"],
+])("in %s time, a server that is read-only after a restart is invalid", async (time, option) => {
+  const restart = `
+    import { existsSync, writeFileSync } from "node:fs";
+    const mark = process.env.ADRIFT_DATA + "/started";
+    const hasRestarted = existsSync(mark);
+    setTimeout(() => writeFileSync(mark, ""), 100);`;
+  write("writes.mjs", `${model.replace(/export const finalReads.*/, "")}\nexport const recoveryMs = 2_000;`);
+  const options = `--model writes.mjs --nemesis crash --time-limit 6 --nemesis-interval 2 ${option}`;
+  const result = await testServer(server("hasRestarted ? 500 : 200", restart), options);
+  expect(result).toMatchObject({ verdict: "invalid", time });
+  expect(result.promises.find(({ name }) => name === "recovery").reason).toMatch(/^"PUT \/keys\/…".*status 500 at n0/);
+});
+
 test("a compressed response is no wrong answer", async () => {
   const source = `import http from "node:http"; import { gzipSync } from "node:zlib";
     http.createServer((_, response) => response.setHeader("content-encoding", "gzip").end(gzipSync(""))).listen(process.env.PORT);`;

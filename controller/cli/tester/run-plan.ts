@@ -66,9 +66,12 @@ export async function runPlan(
     onRun: (run: number, of: number) => {
       Object.assign(progress, { run, of });
     },
-    onProgress: (doneUs: number) => {
+    onProgress: (doneUs: number, finishingUs = 0) => {
       const run = `run ${progress.run} of ${progress.of}`;
-      const time = `${Math.round(doneUs / 1_000_000)} s`;
+      const time =
+        finishingUs > 0
+          ? `waiting for recovery and final reads, ${Math.round(finishingUs / 1_000_000)} s`
+          : `${Math.round(doneUs / 1_000_000)} s`;
       if (plan.stage !== undefined) bar.show(progress.run / progress.of, run);
       else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
     },

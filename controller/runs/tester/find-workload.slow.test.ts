@@ -30,7 +30,7 @@ function runTest(modelText: string, program = durable, options = "--json") {
 describe("given a correct service under all faults", () => {
   test("then it is valid, and repeats", async () => {
     const { out } = await runTest(model + generate + finalReads, durable, "--nemesis all --json");
-    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", difference: null, evidence: { finalReads: { ok: 1 } } });
+    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", difference: null, evidence: { finalReads: { ok: 2 } } });
     expect(out).not.toContain("extra fields");
   });
 
@@ -105,6 +105,9 @@ test.each([
   ['Did you mean "mayWait"', `${model}${generate}export const maywait = () => true;`],
   ["export function mayWait", `${model}${generate}export const mayWait = ["add"];`],
   ["It must return true or false", `${model}${generate}export const mayWait = () => "add";`],
+  ['Did you mean "mustAnswer"', `${model}${generate}export const mustAnswers = true;`],
+  ["mustRecover must be true or false", `${model}${generate}export const mustRecover = () => false;`],
+  ["recoveryMs must be a whole number", `${model}${generate}export const recoveryMs = 30;`],
   ["must return an array", `${model}${generate}export const finalReads = () => {};`],
   ["timeoutMs must be", `${model}${generate}export const timeoutMs = "1s";`],
 ])("a faulty model file gets no verdict, but the error: %s", async (message, text) => {

@@ -16,7 +16,7 @@ import {
   rehearse,
   speaksHttp,
 } from "../../tester/plan/workloads/own-model.ts";
-import type { Workload } from "../../tester/plan/workloads/workload.ts";
+import { defaultDemands, type EndDemands, type Workload } from "../../tester/plan/workloads/workload.ts";
 import { loadModelExports } from "../../tester/programs/modules/load-program.ts";
 import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
 
@@ -26,6 +26,7 @@ export type WorkloadChoice = { readonly workload: WorkloadName; readonly model?:
 /** Shorter than the limit of a file with a function, within which the generator runs. */
 const callMsMax = 5_000;
 const timeoutMsMax = 60_000;
+const recoveryMsRange = { min: 1_000, max: 3_600_000 } as const;
 
 /** The name under which a run is stored. */
 export function workloadNameOf({ workload, model }: WorkloadChoice): WorkloadName | "model" {
@@ -58,10 +59,23 @@ function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
   if (mayWait !== undefined) requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
   requireModel(model);
-  if (typeof timeoutMs !== "number" || !Number.isInteger(timeoutMs) || timeoutMs < 1 || timeoutMs > timeoutMsMax) {
-    throw new ModelError(`timeoutMs must be a whole number from 1 to ${timeoutMsMax}.`);
+  requireDuration("timeoutMs", timeoutMs, 1, timeoutMsMax);
+  return { model, generate, finalReads, mayWait, timeoutMs, demands: demandsOf(exported) };
+}
+
+function demandsOf(exported: Readonly<Record<string, unknown>>): EndDemands {
+  const { recoveryMs, mustRecover, mustAnswer } = { ...defaultDemands, ...exported };
+  refuseMisspelt(exported, Object.keys(defaultDemands));
+  requireDuration("recoveryMs", recoveryMs, recoveryMsRange.min, recoveryMsRange.max);
+  for (const [name, value] of Object.entries({ mustRecover, mustAnswer })) {
+    if (typeof value !== "boolean") throw new ModelError(`${name} must be true or false.`);
   }
-  return { model, generate, finalReads, mayWait, timeoutMs };
+  return { recoveryMs, mustRecover, mustAnswer };
+}
+
+function requireDuration(name: string, value: unknown, min: number, max: number): asserts value is number {
+  if (typeof value === "number" && Number.isInteger(value) && value >= min && value <= max) return;
+  throw new ModelError(`${name} must be a whole number from ${min} to ${max}.`);
 }
 
 function httpExportsOf(exported: Readonly<Record<string, unknown>>): NonNullable<ModelFile["http"]> {

@@ -74,14 +74,16 @@ describe("a correct program is valid", () => {
     expect((await runs.test(model, program(work), options)).verdict).toBe("valid");
   });
 
-  test("if its requests queue behind one whose message was lost", async () => {
+  test("if its requests queue behind one whose message was lost, and it need not recover", async () => {
     const work = 'queue.push(reply); if (queue.length === 1) node.send("n0", { type: "ask" })';
     const handlers = `ask: (_, { src }) => void node.send(src, { type: "grant" }),
       grant() { queue.shift()?.(); if (queue.length > 0) node.send("n0", { type: "ask" }); },`;
     const text = `const queue = [];\n${program(work, { handlers })}`;
-    const { verdict, figures } = await runs.test(model, text, "--node-count 3 --nemesis partition");
+    const options = "--node-count 3 --nemesis partition";
+    const { verdict, figures } = await runs.test(`${model}export const mustRecover = false;`, text, options);
     expect(figures.info).toBeGreaterThan(0);
     expect(verdict).toBe("valid");
+    expect((await runs.test(model, text, options)).wrong.name).toBe("recovery");
   });
 
   test("if mayWait names the requests that wait, and its run replays", async () => {

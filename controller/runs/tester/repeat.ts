@@ -15,7 +15,7 @@ import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { predates } from "../../tester/plan/settings.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
-import { scriptedWorkload } from "../../tester/plan/workloads/own-model.ts";
+import { scriptedWorkload } from "../../tester/plan/workloads/model-script.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, isModule } from "../../tester/programs/find-program.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
@@ -39,6 +39,8 @@ export type RepeatedTestRun = {
   readonly isSame: boolean | null;
 };
 
+type StoredScript = RequestScript & { readonly variant?: Variant | undefined };
+
 /** Repeats a stored test run, and compares the two. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
   requireRepeatable(testRun);
@@ -49,8 +51,9 @@ export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promi
     onProgress: () => undefined,
     isInterrupted: () => interruption.isRequested,
   };
-  const plan = planOfStored(shell, testRun);
-  const settings = { ...plan.settings, storedFormat: testRun.record.format };
+  const script = scriptOfStored(testRun);
+  const plan = planOfStored(shell, testRun, script);
+  const settings = { ...plan.settings, baseline: script.baseline ?? [], storedFormat: testRun.record.format };
   const { result: repeated } = await executeTest({ ...plan, settings }, watcher);
   const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
   const differences = result.interrupted ? [] : compare(testRun, result);
@@ -141,10 +144,9 @@ function compare({ events }: StoredTestRun, result: RecordedRun): readonly Diffe
 }
 
 /** Rebuilds the plan of a stored test run. */
-function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
+function planOfStored(shell: Shell, testRun: StoredTestRun, script: StoredScript): TestPlan {
   const { record, experiment, bench } = testRun;
   // A model file may have changed or moved, so it is never loaded.
-  const script = scriptOfStored(testRun);
   const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
   const { seed, words, programFolder = "" } = record;
   const isHttp = workload.http !== undefined;
@@ -160,11 +162,7 @@ function planOfStored(shell: Shell, testRun: StoredTestRun): TestPlan {
 }
 
 /** Empty for a built-in workload, and for a program that did not start. */
-function scriptOfStored({
-  record,
-  path,
-  events,
-}: StoredTestRun): RequestScript & { readonly variant?: Variant | undefined } {
+function scriptOfStored({ record, path, events }: StoredTestRun): StoredScript {
   if (record.workload !== "model" || events === "") return { requests: [], finalReads: [], timeoutMs: 1 };
   return readJson(path, runFiles.requests, requestScriptSchema);
 }

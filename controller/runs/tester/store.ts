@@ -80,7 +80,7 @@ export function storeTestRun(
 function recordOf({ result, seed, realTime }: ReportedRun, inputs: TestInputs, shell: Shell): TestRunRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
-    format: 9,
+    format: 10,
     kind: "program",
     workload,
     words,

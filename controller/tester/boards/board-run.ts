@@ -261,8 +261,8 @@ class BoardRun {
     if (this.#phase === "working") this.#clients.renewStocks();
     this.#faults.observe();
     this.#faults.driver.checkBrokers(this.#zeroUs);
-    this.#tools.watcher.onProgress(Math.min(this.#schedule.nowUs, this.#settings.durationUs));
     const { queue, load } = this.#clients;
+    this.#tools.watcher.onProgress(Math.min(this.#schedule.nowUs, this.#settings.durationUs), load.finishingUs);
     // On a rack, a board's own client reports a call only after its end, and after the board's cable is back.
     const lagUs = this.#boards.sites.remote === null ? 0 : reportUsMax + load.patienceUs;
     const isCurrent = lagUs === 0 || queue.nowUs > this.#disturbedUs + reportUsMax;

@@ -6,7 +6,7 @@ import { isReport } from "../../../device/node/raft-reports.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { shortened } from "../../base/words.ts";
 import type { Bypass } from "../programs/bypass.ts";
-import { NodeFailure } from "../programs/failures.ts";
+import { NodeFailure, Runaway } from "../programs/failures.ts";
 import type { RunTools } from "../run/execute.ts";
 import type { LogLine } from "../run/result.ts";
 import { StartUps } from "../world/faults/start-ups.ts";
@@ -108,7 +108,7 @@ export class RecordHandler {
         // A server that is missing, or slow to start, is not wrong.
         throw hasNetwork && (record.isLate === true || !this.#ready.has(node))
           ? unstartedServer(node, record, this.logLines, isHttp)
-          : new NodeFailure(record.failure.message, record.failure.lastErrors);
+          : new (record.isLate === true ? Runaway : NodeFailure)(record.failure.message, record.failure.lastErrors);
       case "overrun":
         throw new BenchFailure(record.reason);
       case "connection":

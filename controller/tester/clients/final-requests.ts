@@ -1,38 +1,12 @@
-/** The end of a run: after the last fault, waits until the nodes answer again, and reads their data. */
+/** The end of a run with a built-in workload: after the last fault, waits until the nodes answer again, and reads their data. */
 
 import { keyOf } from "../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../device/node/message.ts";
-import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { predates, type RunSettings } from "../plan/settings.ts";
-import { type Requests, settleUs } from "../plan/workloads/workload.ts";
-import type { Clients } from "./clients.ts";
-
-/** What the final requests use. */
-export type FinalParts = {
-  readonly world: Pick<NodeWorld, "queue" | "nowUs">;
-  readonly clients: Clients;
-  readonly requests: Requests;
-  /** All calls before the final ones. */
-  readonly calls: readonly Call[];
-  readonly patienceUs: number;
-  newClient(): string;
-  /** Missing unless the nodes are on boards. */
-  readonly boards?: BoardConditions | undefined;
-};
-
-/** What can delay the answers of nodes on boards. */
-export type BoardConditions = {
-  /** When the last fault ended. A person may pull a cable at any time. */
-  quietSinceUs(): number;
-  /** The time that stalls of the machine have taken since this one. */
-  stalledUs(sinceUs: number): number;
-  /** Whether a server refuses to run with its damaged files, as it may. */
-  hasResigned(node: string): boolean;
-  /** Whether a fault has damaged its files, so that it may also keep running and refuse all requests. */
-  isDamaged(node: string): boolean;
-};
+import { settleUs } from "../plan/workloads/workload.ts";
+import type { FinalParts, Recovery } from "./ending.ts";
 
 /** One sequence of requests to each node. */
 type Round = {
@@ -89,16 +63,10 @@ export class FinalRequests {
         else this.#readEveryNode(this.#parts.world.nowUs, "all");
       });
     } else if (first !== null) this.#readEveryNode(this.#fromUs, "none");
-    else if (waits && reads.length > 0) this.#readEveryKey(reads);
+    else if (waits && reads.length > 0) this.#read(roundOf(reads, "one"), (read) => this.#end("every key", read));
     else if (waits && scheduled.length + drawnKinds(this.#settings).length > 0) {
       this.#run(roundOf([requests.next(0)], "one"), (probed) => this.#end("probe", { ...probed, calls: [] }));
     } else this.#onEnd([]);
-  }
-
-  #readEveryKey(reads: readonly Body[]): void {
-    const begin = () => this.#read(roundOf(reads, "one"), (read) => this.#end("every key", read));
-    if (this.#settings.workload.isUserDefined === true) this.#afterQuietTime(this.#fromUs, begin);
-    else begin();
   }
 
   /** Asks each node for its state after a quiet time. */
@@ -242,17 +210,3 @@ function haveServedTogether(calls: readonly Call[], nodeCount: number): boolean 
 function roundOf(bodies: readonly Body[], needs: Round["needs"]): Round {
   return { next: ({ length }) => bodies[length] ?? null, needs };
 }
-
-/** How the nodes answered after the last fault. */
-export type Recovery = {
-  /** `every key` is read from at least one node, `every node` must show its state, and a `probe` reads no data. */
-  readonly reads: "every key" | "every node" | "probe";
-  /** The nodes that answered all final requests. */
-  readonly answering: readonly string[];
-  /** The nodes whose answers the verdict needs, and lacks after the wait from `fromUs` to `toUs`. */
-  readonly lacking: readonly string[];
-  readonly fromUs: number;
-  readonly toUs: number;
-  /** Set if the quiet time before the final requests was extended by all stalls of the machine. */
-  readonly hasSettled?: true;
-};

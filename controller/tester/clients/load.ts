@@ -8,8 +8,9 @@ import type { RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
-import type { Recovery } from "./final-requests.ts";
-import { type BoardConditions, FinalRequests } from "./final-requests.ts";
+import type { BoardConditions, Recovery } from "./ending.ts";
+import { FinalRequests } from "./final-requests.ts";
+import { ModelEnding } from "./recovery/model-ending.ts";
 import { findHang, type Records } from "./unanswered.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
@@ -66,6 +67,7 @@ export class Load {
   /** The requests that were sent, without the final ones. */
   readonly #sent: SentRequest[] = [];
   #beganUs = 0;
+  #finishingSinceUs: number | null = null;
   #clientCount = 0;
   /** Requests that were due while all clients waited. */
   #owed = 0;
@@ -98,10 +100,16 @@ export class Load {
     const { queue, nowUs } = world;
     if (this.#phase === "stopped") return;
     this.#phase = "finishing";
+    this.#finishingSinceUs ??= nowUs;
     this.unsent += this.#owed;
     this.#owed = 0;
     if (clients.openCount > 0) queue.at(nowUs + pollEveryUs, () => this.finish());
     else this.#askFinally();
+  }
+
+  /** For how long the run has been waiting for its last answers; 0 before the time limit. */
+  get finishingUs(): number {
+    return this.#finishingSinceUs === null ? 0 : this.#parts.world.nowUs - this.#finishingSinceUs;
   }
 
   /** See `Requests.writeApart`. */
@@ -115,7 +123,7 @@ export class Load {
       client,
       draw,
     });
-    return script && { ...script, slots: this.#sent.map(slotOf) };
+    return script && { ...script, baseline: this.#settings.baseline, slots: this.#sent.map(slotOf) };
   }
 
   /** Ends the load early, without final requests. */
@@ -201,13 +209,24 @@ export class Load {
   }
 
   #askFinally(): void {
+    const { requests, records } = this.#parts;
     const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
-    new FinalRequests(this.#settings, parts, (calls, recovery) => {
+    const [{ demands }, decisions, hasServed] = [this.#settings.workload, requests.ending, this.successes.size > 0];
+    const end = (calls: readonly Call[], recovery?: Recovery): void => {
       if (this.#phase === "stopped") return;
       for (const call of calls) this.calls.push(call);
       this.recovery = recovery;
       this.#awaitLateAnswers();
-    }).begin(this.successes.size > 0);
+    };
+    if (demands === undefined || decisions === undefined)
+      new FinalRequests(this.#settings, parts, end).begin(hasServed);
+    else if (!hasServed) end([]);
+    else {
+      const { faults } = records();
+      new ModelEnding(this.#settings, { ...parts, demands, decisions, faults }, (recovery) =>
+        end([], recovery),
+      ).begin();
+    }
   }
 
   /** An answer after the client's timeout is still an answer, so only a long silence shows that a request hangs. */

@@ -4,6 +4,8 @@
  * A fault can act from afar: a request may wait for a message that was lost long ago, or for a lock that a crashed peer
  * holds. So any fault excuses a node that works with others. A node on its own is excused only while a fault is active or
  * still to come, and behind an earlier request that is excused. `suspectOf` finds where a run with fewer faults would decide.
+ *
+ * With `mustAnswer`, a model file accepts none of these excuses from a node that has stayed up.
  */
 
 import type { Body } from "../../../device/node/message.ts";
@@ -27,6 +29,8 @@ export type Hang = {
   readonly request: Flight;
   /** How many later requests were never answered either. */
   readonly others: number;
+  /** Whether a fault may be the reason, so that only `mustAnswer` makes it a failure. */
+  readonly isAfterFault: boolean;
   /** When the wait for its answer may end. */
   readonly untilUs: number;
 };
@@ -49,7 +53,9 @@ export function findHang(records: Records, workload: Workload): Hang | null {
   const exchanges = exchangesOf(records);
   const open = unansweredOf(exchanges, workload);
   const hanging = new Set(records.nodes.flatMap((node) => untouchedAt(node, open, records)));
-  const request = open.find((each) => hanging.has(each));
+  const untouched = open.find((each) => hanging.has(each));
+  const { mustAnswer = false, recoveryMs = 0 } = workload.demands ?? {};
+  const request = untouched ?? (mustAnswer ? atRunningNodes(open, records)[0] : undefined);
   if (request === undefined) return null;
   const timeoutUs = 1_000 * (workload.patienceMs ?? 0);
   const silenceUs = records.isVirtualTime === true ? silence.virtualUs : silence.realUs;
@@ -59,8 +65,29 @@ export function findHang(records: Records, workload: Workload): Hang | null {
       answeredUs !== null && answeredUs - atUs > timeoutUs ? Math.max(latest, answeredUs) : latest,
     request.arrivedUs ?? request.atUs,
   );
-  const untilUs = busyUs + Math.max(silenceUs, silence.timeoutsMin * timeoutUs);
-  return { request, others: open.filter(({ atUs }) => atUs > request.atUs).length, untilUs };
+  const isAfterFault = untouched === undefined;
+  const healedUs = records.faults.reduce((latest, { toUs }) => Math.max(latest, toUs), busyUs);
+  const untilUs = isAfterFault
+    ? healedUs + 1_000 * recoveryMs
+    : busyUs + Math.max(silenceUs, silence.timeoutsMin * timeoutUs);
+  const others = (isAfterFault ? atRunningNodes(open, records) : open).filter(({ atUs }) => atUs > request.atUs);
+  return { request, others: others.length, isAfterFault, untilUs };
+}
+
+/** How many requests have no answer although their node has stayed up; `undefined` if the workload allows that for all. */
+export function countHanging(records: Records, workload: Workload): number | undefined {
+  return workload.mayWait && atRunningNodes(unansweredOf(exchangesOf(records), workload), records).length;
+}
+
+/** The requests whose process has lived as long as the clients worked. After that, the bench ends all processes. */
+function atRunningNodes(requests: readonly Flight[], { events }: Records): readonly Flight[] {
+  const lastUs = events.findLast((event) => event.kind === "message" && isClient(event.by))?.atUs ?? 0;
+  const changedUs = new Map<string, number>();
+  for (const event of events) {
+    if (event.kind === "starts" || (event.kind === "dies" && event.atUs < lastUs))
+      changedUs.set(event.node, event.atUs);
+  }
+  return requests.filter(({ message, arrivedUs }) => (arrivedUs ?? 0) > (changedUs.get(message.dest) ?? 0));
 }
 
 /** The first unanswered request that had waited unusually long, with no fault active, when the next fault began. */

@@ -9,7 +9,7 @@ import type { latencyDistributions } from "../../experiment/programs/workload-na
 import type { Tried } from "./faults/exploration.ts";
 import type { NodeFaultKind } from "./faults/kinds.ts";
 import type { StageCase } from "./stage-schedule.ts";
-import type { Workload, WorkloadSettings } from "./workloads/workload.ts";
+import type { ServedKind, Workload, WorkloadSettings } from "./workloads/workload.ts";
 
 /** The workload, bench and faults of a run. */
 export type RunSettings = {
@@ -36,6 +36,8 @@ export type RunSettings = {
   readonly storedFormat?: number | undefined;
   /** In real time, what the command's earlier runs have tried. The run adds its own faults. */
   readonly tried?: Tried | undefined;
+  /** For a model file in virtual time: what a run without faults has served. */
+  readonly baseline?: readonly ServedKind[] | undefined;
   /** Set for processes off boards: they get only the time since their start. */
   readonly lacksWallClock?: boolean;
   /** The faults from an experiment file. Their times count from when the clients start. */

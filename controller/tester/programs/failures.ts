@@ -39,8 +39,12 @@ export class NodeFailure extends Error {
   }
 }
 
-/** The failure of a program that would never let its run end. */
-export class Runaway extends NodeFailure {}
+/** The failure of a program that has exceeded a limit of time, memory or messages. It might never have let its run end. */
+export class Runaway extends NodeFailure {
+  override toProgramFailure(): ProgramFailure {
+    return { ...super.toProgramFailure(), isOverLimit: true };
+  }
+}
 
 /** The failure of a node that does not end a turn. */
 export class EndlessTurn extends Runaway {
@@ -89,6 +93,8 @@ export function obstacleIn({ obstacle, usesNetwork }: UncheckedLine): OutsideWor
 
 /** An error of a learner's program, which ended the run: what happened, where, and what to try. */
 export type ProgramFailure = FailureFacts & {
+  /** Set for a `Runaway`. */
+  readonly isOverLimit?: true;
   readonly message: string;
   /** The last lines that the program wrote to standard error, or where it threw an error. */
   readonly lastErrors: readonly string[];

@@ -11,6 +11,7 @@ export function testDocument(reported: ReportedRun) {
   return {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
+    hangingRequests: judged.hangingRequests ?? null,
     promises: judged.promises.map(({ name, verdict, reason, calls, diagram }) => ({
       name,
       verdict,

@@ -3,6 +3,7 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import type { ModelRecovery } from "../clients/ending.ts";
 import { nodeFaultKinds } from "../plan/faults/kinds.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
@@ -22,11 +23,14 @@ export type RunEvidence = {
   readonly answers: Readonly<Record<"before" | "during" | "after", Answers>>;
   /** The successful final requests, and the nodes that answered all of theirs; `null` if none was sent. */
   readonly finalReads: { readonly ok: number; readonly nodes: readonly string[] } | null;
+  /** For a model file: how long the nodes took to serve each kind of request again, and to give the right final reads. */
+  readonly recovery: Pick<ModelRecovery, "servedUs" | "agreedUs"> | null;
 };
 
 /** Counts the evidence of a run. */
 export function evidenceOf(result: RecordedRun): RunEvidence {
   const { calls, recovery } = result;
+  const ofModel = recovery?.ofModel;
   const faults = reachedFaults(result);
   const tried = kindsTried({ faults });
   const kinds = [...nodeFaultKinds, ...(result.offeredFaults ?? [])];
@@ -48,7 +52,8 @@ export function evidenceOf(result: RecordedRun): RunEvidence {
     untried: kinds.filter((kind) => !tried.has(kind) && !(kind === "lie" && result.hasNetwork === true)),
     effects: faultEffects(result),
     answers: { before: answersIn("before"), during: answersIn("during"), after: answersIn("after") },
-    finalReads: recovery === undefined ? null : { ok: answersIn("final").ok, nodes: recovery.answering },
+    finalReads: recovery ? { ok: ofModel?.answers ?? answersIn("final").ok, nodes: recovery.answering } : null,
+    recovery: ofModel ? { servedUs: ofModel.servedUs, agreedUs: ofModel.agreedUs } : null,
   };
 }
 
@@ -77,7 +82,8 @@ export function evidenceRows(result: RecordedRun): readonly (readonly [label: st
 
 function finalReadsText({ recovery, nodes }: RecordedRun, ok: number): string {
   if (recovery === undefined) return "none";
-  const { reads, answering } = recovery;
+  const { reads, answering, ofModel } = recovery;
+  if (answering.length === 0 && ofModel?.agreedUs != null) return `every key at some node: ${count(ok, "answer")}`;
   if (answering.length === 0) return "no node answered all of them";
   const others = nodes.filter((node) => !answering.includes(node));
   const where = others.length === 0 ? "each node" : `${listed(answering)}, but not ${listed(others)}`;

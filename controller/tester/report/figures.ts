@@ -99,7 +99,7 @@ export function caveatsOf({
     caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
   }
   caveats.push(...weakFaults(result));
-  if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged));
+  if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged), ...hanging(judged));
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
@@ -137,10 +137,8 @@ function threadsCaveat(repeats: boolean | undefined): string {
 function weakFaults(result: RecordedRun): readonly string[] {
   const { messagesLostAtCuts: lost, messagesFalsified } = faultEffects(result);
   const more = "Try more requests (--rate 100), or more runs (--runs 50).";
-  const hasSockets = result.bypasses?.some(({ way }) => way === "sockets") === true;
   return [
     ...(lost === 0 ? [`No message was lost at a cut: this run shows nothing about cuts. ${more}`] : []),
-    ...(lost !== undefined && hasSockets ? ["The nodes also have sockets, which no cut has affected."] : []),
     ...(messagesFalsified === 0
       ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
       : []),
@@ -168,6 +166,15 @@ function serverErrors({ calls, faults }: RecordedRun, { promises }: JudgedRun): 
   if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
   return [
     `${count(errors.length, "request")} got an error status, although there was no fault. To fail such a run, add --availability total.`,
+  ];
+}
+
+/** Each such request holds its connection, and whatever its handler has locked. */
+function hanging({ hangingRequests = 0 }: JudgedRun): readonly string[] {
+  if (hangingRequests === 0) return [];
+  return [
+    `${count(hangingRequests, "request")} had no answer at the end of the run, not even an error, from a node that had stayed up. ` +
+      "A fault may be the reason. To fail such a run, export mustAnswer = true from the model file.",
   ];
 }
 

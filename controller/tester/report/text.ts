@@ -76,10 +76,11 @@ function summaryOf({ result, judged, seed, runs }: ReportedRun, figures: Figures
     return `Stage ${stage}: ${which} has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
   }
   const { requests, messagesBetweenNodes: messages } = figures;
-  const { lostWrites = 0 } = judged;
+  const { lostWrites = 0, hangingRequests = 0 } = judged;
   const parts = [
     ...(lostWrites > 0 ? [`The final reads lack ${count(lostWrites, "acknowledged write")}`] : []),
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
+    ...(hangingRequests > 0 ? [`${count(hangingRequests, "request")} still hung at the end`] : []),
     ...(result.hasNetwork === true ? [] : [`${count(messages, "message")} between nodes`]),
     ...(runs > 1 ? [`run ${runs}, with seed ${seed}`] : []),
   ];

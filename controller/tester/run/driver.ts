@@ -14,8 +14,8 @@ import { Run } from "./run.ts";
 
 /** How the caller follows and stops a run. */
 export type RunWatcher = {
-  /** Called several times a second, with the time since the clients started. */
-  onProgress(doneUs: number): void;
+  /** Called several times a second, with the time since the clients started, up to the time limit, and the time beyond it. */
+  onProgress(doneUs: number, finishingUs?: number): void;
   isInterrupted(): boolean;
 };
 
@@ -168,7 +168,7 @@ export class RunDriver {
     if (nowMs - this.#watchedMs < watchEveryMs) return;
     this.#watchedMs = nowMs;
     this.#checkCosts();
-    this.#watcher.onProgress(this.run.doneUs);
+    this.#watcher.onProgress(this.run.doneUs, this.run.load.finishingUs);
     // Ctrl-C within the guard does not reach the watcher.
     this.interrupted ||= this.#watcher.isInterrupted();
     // Signals are handled between turns of the event loop.

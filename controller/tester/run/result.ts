@@ -5,7 +5,7 @@ import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import type { Recovery } from "../clients/final-requests.ts";
+import type { Recovery } from "../clients/ending.ts";
 import type { DrawnEntry, IdleFault, NodeFault } from "../plan/faults/kinds.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";

@@ -10,6 +10,7 @@ import type { RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
+import { recoveryPromise } from "../verdict/recovery.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
@@ -32,7 +33,10 @@ const checkMsMax = 5_000;
 
 /** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
 export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
-  const failed = original.judged.verdict === "invalid" ? original : await confirmHang(original, parts);
+  const wrong = original.judged.promises.find(({ verdict }) => verdict === "invalid");
+  // A node that does not recover may hang without any fault too, which is the simpler failure.
+  const hang = wrong === undefined || wrong.name === recoveryPromise ? await confirmHang(original, parts) : null;
+  const failed = hang ?? (wrong === undefined ? null : original);
   if (failed === null) return original;
   return failed.result.interrupted ? failed : shrink(failed, parts);
 }

@@ -1,7 +1,7 @@
 /** Finds a route of an HTTP service that never works. Its requests have no definite answers, so the model cannot check them. */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
+import { byKind } from "../clients/recovery/baseline.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { bodyText } from "./body-text.ts";
 
@@ -20,7 +20,7 @@ function errorsWithoutFault(calls: readonly Call[], faults: readonly NodeFault[]
 
 /** An undecided promise for the first route that has only failed; `null` if there is none. */
 export function judgeRoutes(calls: readonly Call[], faults: readonly NodeFault[]): Judged | null {
-  for (const [route, ofRoute] of groupBy(calls, routeOf)) {
+  for (const [route, ofRoute] of byKind(calls)) {
     const errors = ofRoute.some(({ outcome }) => outcome === "ok") ? [] : errorsWithoutFault(ofRoute, faults);
     const first = errors[0]?.answer;
     if (errors.length < errorsMin || first == null) continue;
@@ -28,10 +28,4 @@ export function judgeRoutes(calls: readonly Call[], faults: readonly NodeFault[]
     return { name: "answers", verdict: "unknown", reason, calls: [] };
   }
   return null;
-}
-
-/** The method and the path, without its query and the segments that look like ids: `POST /carts/…/items`. */
-function routeOf({ request: { method, path } }: Call): string {
-  const [, ...segments] = String(path).replace(/\?.*/s, "").split("/");
-  return `${method} /${segments.map((each) => (/\d/.test(each) && !/^v\d$/.test(each) ? "…" : each)).join("/")}`;
 }

@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import type { Call } from "../../check/workloads/calls.ts";
 import { echo } from "../plan/workloads/identity.ts";
+import { Runaway } from "../programs/failures.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { noFaults } from "../run/run.fixture.ts";
 import { judgeRun } from "./judge.ts";
@@ -16,7 +17,12 @@ const unanswered: Call = {
   isFinal: false,
 };
 
-function judge(changes: Partial<RecordedRun>) {
+const faults = [{ kind: "crash", text: "n0 is killed.", endText: "n0 starts again.", fromUs: 10_000, toUs: 50_000 }];
+
+const sentAt = (...seconds: number[]) =>
+  seconds.map((each) => ({ ...unanswered, invokedAtUs: each * 1_000_000, gaveUpAtUs: 10_000_000 }));
+
+function judge(changes: Partial<RecordedRun>, workload = echo) {
   const result: RecordedRun = {
     nodes: ["n0"],
     beganAtUs: 0,
@@ -38,7 +44,7 @@ function judge(changes: Partial<RecordedRun>) {
     writesPerKeyMax: 1,
     transactionLengthMax: 1,
   } as const;
-  return judgeRun(result, { ...noFaults, workload: echo, workloadSettings, availability: null });
+  return judgeRun(result, { ...noFaults, workload, workloadSettings, availability: null });
 }
 
 test("given no answer to any request, then the run is invalid; if it was stopped early, it is undecided", () => {
@@ -47,9 +53,25 @@ test("given no answer to any request, then the run is invalid; if it was stopped
 });
 
 test("given stops at file operations and no answer, then the run is undecided, also if no fault was drawn", () => {
-  const faults = [{ kind: "crash", text: "n0 is killed.", endText: "n0 starts again.", fromUs: 0, toUs: 50_000 }];
-  expect(judge({ faults }).verdict).toBe("invalid");
-  expect(judge({ faults, hasFileStops: true }).verdict).toBe("unknown");
+  expect(judge({ faults, calls: sentAt(1, 2, 3, 4, 5) }).verdict).toBe("invalid");
+  expect(judge({ faults, calls: sentAt(1, 2, 3, 4, 5), hasFileStops: true }).verdict).toBe("unknown");
+});
+
+test("given a rare request that has only met a fault or its aftermath, then the run is undecided", () => {
+  expect(judge({ faults, calls: sentAt(0.02, 1) }).verdict).toBe("unknown");
+  expect(judge({ faults, calls: sentAt(0, 0.02) }).verdict).toBe("invalid");
+});
+
+test("a limit of the bench fails a built-in workload, but gives a user's service no verdict", () => {
+  const failure = new Runaway("n0 uses 1100 MiB of memory.").toProgramFailure();
+  expect(judge({ failure }).verdict).toBe("invalid");
+  expect(judge({ failure }, { ...echo, isUserDefined: true }).verdict).toBe("unknown");
+});
+
+test("a port that is taken fails a node only if it has a network of its own", () => {
+  const failure = { message: "n1 ended by itself.", lastErrors: ["listen EADDRINUSE: address already in use :::9100"] };
+  expect(judge({ failure }).verdict).toBe("unknown");
+  expect(judge({ failure, isVirtualTime: true }).verdict).toBe("invalid");
 });
 
 test("given a single node's snapshot of entries that it has not reported, then the verdict says where the check ended", () => {

@@ -1,9 +1,7 @@
 /** Judges a run of a learner's nodes, and finds the messages that explain what went wrong. */
 
-import { stringifyExact } from "../../../device/node/exact-json.ts";
-import type { Body } from "../../../device/node/message.ts";
 import type { Flight, Loss } from "../../../sim/nodes/nodes.ts";
-import { capitalized, count, listed, seconds } from "../../base/words.ts";
+import { capitalized, count, seconds } from "../../base/words.ts";
 import type { VerdictName } from "../../check/check.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { type CheckedReports, checkReports } from "../../check/raft/check-reports.ts";
@@ -11,19 +9,21 @@ import { rules } from "../../check/raft/rules.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
 import type { Losses } from "../../check/workloads/losses.ts";
-import { endOfWait, MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { ServerSettings } from "../../experiment/programs/server-settings.ts";
+import { countHanging } from "../clients/unanswered.ts";
 import { isLaterStage, stageNames } from "../plan/stage-names.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
-import { extraField, settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
-import type { ProgramFailure } from "../programs/failures.ts";
+import { settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { bodyText } from "./body-text.ts";
+import { judgeAnswers, spanOf } from "./answers.ts";
+import { judgeFailure } from "./failure.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";
 import { judgeRoutes } from "./http-routes.ts";
 import { judgeWithLosses } from "./losses.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
+import { judgeRecovery, withWait } from "./recovery.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
 
 /** The requirements that a run must meet. */
@@ -41,6 +41,8 @@ export type JudgedRun = {
   readonly promises: readonly Judged[];
   /** How many acknowledged writes no final read shows. Missing unless a node has answered all final reads. */
   readonly lostWrites?: number | undefined;
+  /** For a model file: how many requests had no answer at the end, although their node had stayed up. */
+  readonly hangingRequests?: number | undefined;
   /** The messages that explain the first broken promise, in the order of time. */
   readonly story: readonly Flight[];
   /** What happened to the missing element in transit, if an element is missing. */
@@ -91,6 +93,7 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
     verdict,
     promises,
     lostWrites: losses?.count,
+    hangingRequests: isWhole ? countHanging(result, demands.workload) : undefined,
     story: [],
     advice: null,
     violation,
@@ -128,7 +131,7 @@ function judgeCalls(
   losses: Losses | undefined,
 ): readonly Judged[] {
   const { failure, calls, interrupted, stage, recovery } = result;
-  if (failure !== null) return [judgeFailure(failure, result, stalls)];
+  if (failure !== null) return [judgeFailure(failure, result, demands.workload, stalls)];
   const { workload, workloadSettings, network } = demands;
   const judge = (some: readonly Call[]): Judged => workload.judge(some, workloadSettings);
   // A stage demands answers itself, when no fault prevents them.
@@ -138,45 +141,22 @@ function judgeCalls(
   const isTotal = workload.isAlwaysAvailable === true && isCalm;
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
-  // Reads of every key are repeated until they succeed, so they show nothing about the share of answers.
-  const counted = recovery?.reads === "every key" ? calls.filter(({ isFinal }) => !isFinal) : calls;
+  // Such final requests are repeated until they succeed, so they show nothing about the share of answers.
+  const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
+  const counted = isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls;
   // A server that was not read may have the missing writes.
   const hasLost = network !== undefined && losses !== undefined && losses.count > 0 && recovery?.lacking.length === 0;
-  // Stops at file operations can follow each other so closely that correct nodes have no time for a rare type of request.
-  const mayLackTime = interrupted || result.hasFileStops === true;
   const judgeData = () =>
-    hasLost ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true) : [judge(calls)];
+    hasLost
+      ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true)
+      : [withWait(judge(calls), result)];
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
     ...(isWhole ? judgeHangs(result, workload, stalls) : []),
-    (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, mayLackTime, stalls),
+    (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, result, stalls),
     ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];
-}
-
-/** Nodes that never answer again may have lost anything. */
-function judgeRecovery(
-  { recovery, hasNetwork }: RecordedRun,
-  isDemanded: boolean,
-  stalls: MachineStalls,
-): readonly Judged[] {
-  if (recovery === undefined || recovery.lacking.length === 0) return [];
-  const { lacking, fromUs, toUs } = recovery;
-  const reason =
-    `${listed(lacking)} did not answer the final requests, although they were repeated for ${Math.round((toUs - fromUs) / 1_000_000)} s ` +
-    "without any fault. So the run cannot show that the data is still there. Does a node hang, or fail to recover?" +
-    (hasNetwork === true ? " The error code 0 is no answer, nor is a refusal where all nodes served before." : "");
-  if (!isDemanded) return [{ name: "recovery", verdict: "unknown", reason, calls: [] }];
-  const judged = broken("recovery", reason, []);
-  return [stalls.shortenWait(fromUs, toUs) ? stalls.excuse(judged) : judged];
-}
-
-/** Messages that piled up during a stall look like a flood. */
-function judgeFailure({ message }: ProgramFailure, { isFlooded, events }: RecordedRun, stalls: MachineStalls): Judged {
-  const judged = broken("program", message, []);
-  const endUs = events.at(-1)?.atUs ?? 0;
-  return isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;
 }
 
 /** The final answers show nothing if stalls have disturbed them, or taken the quiet time before them. */
@@ -187,60 +167,6 @@ function excuseIfOverdue(judged: Judged, { calls, recovery }: RecordedRun, stall
   const isEarly = recovery?.hasSettled !== true && stalls.shortenWait(fromUs - settleUs, fromUs);
   const isDisturbed = isEarly || finals.some((call) => stalls.hinder(call));
   return isDisturbed ? stalls.excuse(judged) : judged;
-}
-
-function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toUs: number } {
-  return {
-    fromUs: calls.reduce((first, { invokedAtUs }) => Math.min(first, invokedAtUs), Infinity),
-    toUs: calls.reduce((last, call) => Math.max(last, endOfWait(call)), 0),
-  };
-}
-
-function errorText(answer: Body | null, { http }: Workload): string {
-  if (http === undefined || answer === null) return stringifyExact(answer);
-  return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
-}
-
-/** Checks that each type of request succeeded at least once. If one did not, a run that may have been too short is undecided. */
-function judgeAnswers(calls: readonly Call[], workload: Workload, mayLackTime: boolean, stalls: MachineStalls): Judged {
-  const requested = new Set(calls.map(({ request }) => request.type ?? ""));
-  for (const type of requested) {
-    const ofType = calls.filter(({ request }) => request.type === type);
-    if (ofType.some(({ outcome }) => outcome === "ok")) continue;
-    const [first] = ofType;
-    const error = ofType.find(({ answer }) => answer !== null)?.answer;
-    const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
-    const reason =
-      error === undefined
-        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
-        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${errorText(error, workload)}.`;
-    // A user's generator may be at fault, or make this type too rarely.
-    if (mayLackTime || workload.isUserDefined === true)
-      return { name: "answers", verdict: "unknown", reason, calls: [] };
-    const judged = broken("answers", reason, first === undefined ? [] : [first]);
-    const { fromUs, toUs } = spanOf(ofType);
-    return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
-  }
-  const ok = calls.filter(({ outcome }) => outcome === "ok").length;
-  const how = workload.http === undefined ? "were answered" : "succeeded";
-  return kept(
-    "answers",
-    `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
-  );
-}
-
-/** An extra field breaks no promise, but Maelstrom counts such an answer as none. */
-function extraFieldRemark(calls: readonly Call[], { answers, isUserDefined }: Workload): string {
-  if (isUserDefined === true) return "";
-  for (const {
-    request: { type = "" },
-    answer,
-  } of calls) {
-    const field = answer === null || answer.type === "error" ? undefined : extraField(answer, answers[type] ?? {});
-    if (field !== undefined)
-      return ` Remove the field ${keyOf(field)} from "${type}_ok": Maelstrom rejects answers with extra fields.`;
-  }
-  return "";
 }
 
 function judgeAvailability(calls: readonly Call[], demanded: number, stalls: MachineStalls): Judged {

@@ -9,11 +9,12 @@ import { timeCalls } from "../../../check/own-model/calls.ts";
 import { isPlain } from "../../../check/own-model/data.ts";
 import { GuardedModel } from "../../../check/own-model/guarded-model.ts";
 import { type Call, type Model, ModelError } from "../../../check/own-model/model.ts";
+import { findDoubts, readsAbout } from "../../../check/workloads/doubted-reads.ts";
 import type { HttpEnding } from "../../../check/workloads/http-calls.ts";
 import { judgeByModel, modelCallOf } from "../../../check/workloads/model-calls.ts";
 import { findNonJson } from "../../../check/workloads/model-misfit.ts";
 import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
-import type { RequestScript, Requests, Workload } from "./workload.ts";
+import type { Doubts, EndDecisions, EndDemands, Requests, Workload } from "./workload.ts";
 
 /** The exports of a model file. The results of its functions are not yet validated. */
 export type ModelFile = {
@@ -22,6 +23,7 @@ export type ModelFile = {
   readonly finalReads: (calls: readonly Call[]) => unknown;
   readonly mayWait?: ((request: Body) => unknown) | undefined;
   readonly timeoutMs: number;
+  readonly demands: EndDemands;
   /** Set if the requests are for HTTP servers. */
   readonly http?: { readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined };
 };
@@ -31,14 +33,16 @@ export type RunUserCode = <Result>(task: UserTask, work: () => Result) => Result
 
 type UserTask = "generate" | "finalReads" | "mayWait" | "outcomeOf" | "step" | "check";
 
-const protocol = {
+/** What the workloads of all model files share. */
+export const modelProtocol = {
   answers: {},
   answeringErrors: { "*": [errorCodes.keyDoesNotExist, errorCodes.keyAlreadyExists, errorCodes.preconditionFailed] },
   isUserDefined: true,
-  forbidsOldReads: true,
 } as const;
 
 const rehearsedRequests = 100;
+/** How often the generator is asked for one probe. Only the last of these requests is sent. */
+const probeDrawsMax = 20;
 
 /** The workload of a model file. */
 export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
@@ -46,7 +50,8 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
   const waits = new Map<string, boolean>();
   const http = httpOutcomesOf(file, run);
   return {
-    ...protocol,
+    ...modelProtocol,
+    demands: file.demands,
     http,
     patienceMs: file.timeoutMs,
     mayWait: (request) => {
@@ -58,31 +63,6 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
     },
     start: (random) => startRequests(file, run, random, http),
     judge: (calls, { checkMsMax }) => run("check", () => judgeByModel(file.model, calls, checkMsMax)),
-  };
-}
-
-/** Sends the requests of a stored run again, without its model file. A replay compares events, and needs no verdict. */
-export function scriptedWorkload(script: RequestScript): Workload {
-  const { requests, finalReads, timeoutMs, waiting = [], changedOutcomes } = script;
-  const waits = new Set(waiting.map((request) => JSON.stringify(request)));
-  return {
-    ...protocol,
-    http: changedOutcomes && new HttpOutcomes(() => undefined, changedOutcomes),
-    patienceMs: timeoutMs,
-    mayWait: (request) => waits.has(JSON.stringify(request)),
-    start: () => {
-      let index = -1;
-      return {
-        next: () => {
-          // A program that has changed may take more requests than were stored.
-          index = (index + 1) % requests.length;
-          return requests[index] ?? { type: "read" };
-        },
-        final: () => null,
-        readBack: () => finalReads,
-      };
-    },
-    judge: () => ({ name: "linearizable", verdict: "unknown", reason: "A replay has no model.", calls: [] }),
   };
 }
 
@@ -124,28 +104,53 @@ function httpOutcomesOf({ http }: ModelFile, run: RunUserCode): HttpOutcomes | u
 
 function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?: HttpOutcomes): Requests {
   const check = file.http === undefined ? requestOf : httpRequestOf;
-  const { generate, finalReads, timeoutMs } = file;
+  const { model, generate, finalReads, timeoutMs, demands } = file;
   const calls: Call[] = [];
   const requests: Body[] = [];
+  const doubts: Doubts[] = [];
   let reads: readonly Body[] = [];
-  return {
-    next: (client, draw = requests.length) => {
-      const index = requests.length;
-      const make = () => check("generate", generate(random.fork(String(draw)), { index, client, calls }));
-      const request = run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
-      requests.push(request);
-      return request;
+  let laterReads: readonly Body[] = [];
+  const draw = (client: number, label: string): Body => {
+    const make = () => check("generate", generate(random.fork(label), { index: requests.length, client, calls }));
+    return run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
+  };
+  const take = (request: Body): Body => {
+    requests.push(request);
+    return request;
+  };
+  const allReads = () => run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
+  const ending: EndDecisions = {
+    nextProbe: (client, isWanted) => {
+      for (let attempt = 1; ; attempt += 1) {
+        const request = draw(client, `probe ${requests.length} ${attempt}`);
+        if (attempt === probeDrawsMax || isWanted(request)) return take(request);
+      }
     },
+    readAgain: (changes) => {
+      const all = allReads();
+      laterReads = changes === null ? all : run("check", () => readsAbout(model, changes, all));
+      return laterReads;
+    },
+    findDoubts: (settled, open, scope) => {
+      const found = run("check", () => findDoubts(model, settled, open, scope));
+      doubts.push(found);
+      return found;
+    },
+  };
+  return {
+    next: (client, number = requests.length) => take(draw(client, String(number))),
     completed: (client, call) => calls.push({ ...modelCallOf(call), process: client }),
     final: () => null,
     readBack: () => {
-      reads = run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
+      reads = allReads();
       return reads;
     },
+    ending,
     script: () => {
-      const all = [...requests, ...reads];
+      const all = [...requests, ...reads, ...laterReads];
       const waiting = run("mayWait", () => all.filter((request) => askMayWait(file, request)));
-      return { requests, finalReads: reads, timeoutMs, waiting, ...(http && { changedOutcomes: http.changesOf(all) }) };
+      const outcomes = http && { changedOutcomes: http.changesOf(all) };
+      return { requests, finalReads: reads, timeoutMs, waiting, ...outcomes, ending: { demands, laterReads, doubts } };
     },
   };
 }

@@ -29,6 +29,8 @@ export type Workload = {
   readonly patienceMs?: number;
   /** Whether a request may stay unanswered although no fault has touched it. Without this function, all may. */
   readonly mayWait?: (request: Body) => boolean;
+  /** Set for a model file. */
+  readonly demands?: EndDemands;
   /** Creates the request generator for a run. */
   readonly start: (random: Random, settings: WorkloadSettings) => Requests;
   /** Types of requests that complete the operation before them, and so do not count as operations. */
@@ -41,6 +43,27 @@ export type Workload = {
   readonly forbidsOldReads?: true;
   /** Judges all calls of a run. */
   readonly judge: (calls: readonly Call[], settings: WorkloadSettings) => Judged;
+};
+
+/** What a model file demands of the end of a run. The fields are exports of that file. */
+export type EndDemands = {
+  /** How long a run waits for the nodes to recover, and for replicas to catch up. */
+  readonly recoveryMs: number;
+  /** Whether each kind of request must work again after the last fault. */
+  readonly mustRecover: boolean;
+  /** Whether a node that has stayed up must answer each request in the end, whatever the faults were. */
+  readonly mustAnswer: boolean;
+};
+
+/** The demands of a model file that states none. */
+export const defaultDemands: EndDemands = { recoveryMs: 180_000, mustRecover: true, mustAnswer: false };
+
+/** At how many nodes a kind of request works at once while there is no fault. */
+export type ServedKind = {
+  readonly kind: string;
+  readonly nodes: number;
+  /** The same without the nodes at which it has also failed, as it does at a shard. */
+  readonly steadyNodes: number;
 };
 
 /** The expected content of each field of an answer. */
@@ -88,7 +111,22 @@ export type Requests = {
   writeApart?(isOn: boolean): void;
   /** For requests from a user's code: all of them so far. */
   script?(): RequestScript;
+  /** Set for a model file. */
+  readonly ending?: EndDecisions;
 };
+
+/** What the end of a run asks a model file. */
+export type EndDecisions = {
+  /** Like `next`, but prefers a request that is wanted, if the generator may make one now. */
+  nextProbe(client: number, isWanted: (request: Body) => boolean): Body;
+  /** The final reads that can show the effects of these requests; with `null`, all final reads. */
+  readAgain(changes: readonly Body[] | null): readonly Body[];
+  /** See the function of this name in the checker. */
+  findDoubts(settled: readonly Call[], open: readonly Call[], scope: readonly Body[] | null): Doubts;
+};
+
+/** For each part of a model whose final reads must be repeated, the positions of their calls. `null` if that cannot help. */
+export type Doubts = readonly (readonly number[])[] | null;
 
 /** What a replay needs instead of a model file. */
 export type RequestScript = {
@@ -99,6 +137,12 @@ export type RequestScript = {
   readonly waiting?: readonly Body[] | undefined;
   /** Set if the requests are for HTTP servers. */
   readonly changedOutcomes?: readonly ChangedOutcome[] | undefined;
+  /** Missing before format 10. `laterReads` and `doubts` are the results of `EndDecisions`. */
+  readonly ending?:
+    | { readonly demands: EndDemands; readonly laterReads: readonly Body[]; readonly doubts: readonly Doubts[] }
+    | undefined;
+  /** See `RunSettings.baseline`. */
+  readonly baseline?: readonly ServedKind[] | undefined;
   /** When the requests before the final ones were sent. Not stored. */
   readonly slots?: readonly Slot[] | undefined;
 };

@@ -1,0 +1,126 @@
+/** After the last fault, sends the generator's requests until each kind works at as many nodes as it did without faults. */
+
+import type { Body } from "../../../../device/node/message.ts";
+import type { Random } from "../../../../device/random.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+import type { ServedKind } from "../../plan/workloads/workload.ts";
+import type { Outage } from "../ending.ts";
+import { kindsOf } from "./baseline.ts";
+import type { FinalClient } from "./final-client.ts";
+import type { Wait } from "./wait.ts";
+
+/** What the probes use. */
+export type ProbeParts = {
+  /** For each node that has clients: the one that sends its probes, and the numbers under which the generator knows the others. */
+  readonly senders: readonly { readonly client: FinalClient; readonly indexes: readonly number[] }[];
+  readonly nodeCount: number;
+  readonly wait: Wait;
+  readonly random: Random;
+  /** See `EndDecisions.nextProbe`. */
+  next(client: number, isWanted: (request: Body) => boolean): Body;
+  onCall(client: number, call: Call): void;
+};
+
+/** A node gets no more probes after so many in a row that were not of a missing kind. The generator no longer makes that. */
+const uselessMax = 20;
+/** A node has not given up a kind before it has failed so often, and once after the limit. */
+const failuresMin = 5;
+const pauseUsMin = 50_000;
+/**
+ * The pause after a failure is the time so far, divided by one of these. Each unknown outcome makes the history harder to check.
+ * But a shard refuses most keys, and needs many attempts.
+ */
+const pauseDivisors = { afterError: 4, afterRefusal: 50 } as const;
+
+/** What the probes of one kind have found. A node leaves `failing` with its first success. */
+type Tally = {
+  readonly demand: ServedKind;
+  readonly serving: Set<string>;
+  readonly failing: Map<string, { readonly count: number; readonly last: Call; readonly isLate: boolean }>;
+};
+
+/** The probes of one run. */
+export class Probes {
+  readonly #parts: ProbeParts;
+  /** By kind. */
+  readonly #tallies: ReadonlyMap<string, Tally>;
+
+  constructor(demands: readonly ServedKind[], parts: ProbeParts) {
+    this.#parts = parts;
+    this.#tallies = new Map(demands.map((demand) => [demand.kind, { demand, serving: new Set(), failing: new Map() }]));
+  }
+
+  /** Calls `then` with the kinds that have not come back, when no node has anything left to show. */
+  send(then: (outages: readonly Outage[]) => void): void {
+    const { senders } = this.#parts;
+    let open = senders.length;
+    for (const sender of senders) {
+      this.#probe(sender, () => {
+        open -= 1;
+        if (open === 0) then([...this.#tallies.values()].flatMap((tally) => this.#outageOf(tally) ?? []));
+      });
+    }
+  }
+
+  #probe({ client, indexes }: ProbeParts["senders"][number], then: () => void): void {
+    const { wait, next, onCall } = this.#parts;
+    const { node } = client;
+    const isWanted = (request: Body) => this.#talliesOf(request).some((tally) => isOpen(tally, node));
+    let [sent, useless] = [0, 0];
+    const sendNext = (): void => {
+      const index = indexes[sent % indexes.length];
+      const hasWork = [...this.#tallies.values()].some((tally) => isOpen(tally, node));
+      if (index === undefined || !hasWork || useless >= uselessMax) {
+        then();
+        return;
+      }
+      const [request, isLate] = [next(index, isWanted), wait.isOver];
+      const isUseful = isWanted(request);
+      sent += 1;
+      useless = isUseful ? 0 : useless + 1;
+      client.ask(request, (call) => {
+        onCall(index, call);
+        for (const tally of this.#talliesOf(request)) note(tally, call, isLate);
+        wait.pause(isUseful && call.outcome !== "ok" ? this.#pauseAfter(call) : 0, sendNext);
+      });
+    };
+    wait.pause(0, sendNext);
+  }
+
+  /** It varies, since nodes that take turns with a generator of consecutive keys might each miss their own shard for ever. */
+  #pauseAfter({ request, outcome }: Call): number {
+    const { wait, random } = this.#parts;
+    const isUsual = this.#talliesOf(request).some(({ demand }) => demand.steadyNodes < demand.nodes);
+    const divisor = outcome === "fail" || isUsual ? pauseDivisors.afterRefusal : pauseDivisors.afterError;
+    const pauseUs = Math.max(pauseUsMin, Math.round(wait.waitedUs / divisor));
+    return random.between(Math.floor(pauseUs / 2), pauseUs);
+  }
+
+  #talliesOf(request: Body): readonly Tally[] {
+    return kindsOf(request).flatMap((kind) => this.#tallies.get(kind) ?? []);
+  }
+
+  /** `null` if enough nodes may serve the kind. */
+  #outageOf(tally: Tally): Outage | null {
+    const failures = [...tally.failing].flatMap(([node, { last }]) => (hasGivenUp(tally, node) ? [last] : []));
+    if (this.#parts.nodeCount - failures.length >= tally.demand.nodes) return null;
+    return { ...tally.demand, serving: [...tally.serving], failures };
+  }
+}
+
+/** Whether another request of this kind to this node could change the result. */
+function isOpen(tally: Tally, node: string): boolean {
+  return tally.serving.size < tally.demand.nodes && !tally.serving.has(node) && !hasGivenUp(tally, node);
+}
+
+function hasGivenUp({ failing }: Tally, node: string): boolean {
+  const { count = 0, isLate = false } = failing.get(node) ?? {};
+  return isLate && count >= failuresMin;
+}
+
+function note({ serving, failing }: Tally, call: Call, isLate: boolean): void {
+  const { node, outcome } = call;
+  if (outcome === "ok") serving.add(node);
+  if (serving.has(node)) failing.delete(node);
+  else failing.set(node, { count: (failing.get(node)?.count ?? 0) + 1, last: call, isLate });
+}

@@ -1,0 +1,80 @@
+/** Sends reads to every node, and repeats those that no node has answered. A follower or a shard may refuse some or all. */
+
+import type { Body } from "../../../../device/node/message.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+import type { FinalClient } from "./final-client.ts";
+import { Wait, type WaitParts } from "./wait.ts";
+
+/** What a round uses. */
+export type RoundParts = WaitParts & {
+  /** One for each node. */
+  readonly readers: readonly FinalClient[];
+  readonly patienceUs: number;
+  /** The time between two reads of a node. */
+  readonly gapUs: number;
+  /** How long the nodes may go without answering a missing read. */
+  readonly limitUs: number;
+};
+
+/** A node is left alone until the next pass if it has answered nothing for so many timeouts. */
+const patiencesMax = 5;
+/** While nothing changes, a pass only tries so many reads at each node. */
+const sampleSize = 20;
+const pauseUsMin = 200_000;
+
+/** One round of reads. */
+export class ReadRound {
+  readonly #parts: RoundParts;
+  readonly #onCall: (read: Body, call: Call) => void;
+  /** The reads that no node has answered. One that has failed moves to the end, so that it does not block the others. */
+  readonly #missing: Set<Body>;
+  /** It begins again with each answer to a missing read. */
+  #wait: Wait;
+
+  /** @param wait Runs since the nodes should have been able to answer. */
+  constructor(reads: readonly Body[], parts: RoundParts, wait: Wait, onCall: (read: Body, call: Call) => void) {
+    this.#parts = parts;
+    this.#onCall = onCall;
+    this.#missing = new Set(reads);
+    this.#wait = wait;
+  }
+
+  /** Calls `then` with the reads that no node has answered within the limit. */
+  send(then: (missing: readonly Body[]) => void, isSample = false): void {
+    const wait = this.#wait;
+    const isLast = wait.isOver;
+    const reads = [...this.#missing].slice(0, isSample && !isLast ? sampleSize : undefined);
+    let open = this.#parts.readers.length;
+    const afterPass = (): void => {
+      const hasProgress = this.#wait !== wait;
+      if (this.#missing.size === 0 || (isLast && !hasProgress)) then([...this.#missing]);
+      else this.#wait.pause(Math.max(pauseUsMin, this.#wait.waitedUs / 4), () => this.send(then, !hasProgress));
+    };
+    for (const reader of this.#parts.readers) {
+      this.#passAt(reader, reads, () => {
+        open -= 1;
+        if (open === 0) afterPass();
+      });
+    }
+  }
+
+  #passAt(reader: FinalClient, reads: readonly Body[], then: () => void): void {
+    const { world, patienceUs, gapUs, limitUs } = this.#parts;
+    let answeredUs = world.nowUs;
+    const ask = (at: number, read: Body): void =>
+      reader.ask(read, (call) => {
+        const wasMissing = this.#missing.delete(read);
+        if (call.outcome === "ok") answeredUs = world.nowUs;
+        if (wasMissing && call.outcome === "ok") this.#wait = new Wait(this.#parts, limitUs);
+        else if (wasMissing) this.#missing.add(read);
+        this.#onCall(read, call);
+        goOn(at + 1);
+      });
+    const goOn = (at: number): void => {
+      const read = reads[at];
+      if (read === undefined || world.nowUs - answeredUs >= patiencesMax * patienceUs) then();
+      else world.queue.at(world.nowUs + gapUs, () => ask(at, read));
+    };
+    goOn(0);
+  }
+}

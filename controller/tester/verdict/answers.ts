@@ -1,0 +1,84 @@
+/** Judges whether each type of request has succeeded at all. */
+
+import { stringifyExact } from "../../../device/node/exact-json.ts";
+import type { Body } from "../../../device/node/message.ts";
+import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
+import { endOfWait, type MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { extraField, type Workload } from "../plan/workloads/workload.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { bodyText } from "./body-text.ts";
+
+/** Fewer requests between faults may all have met nodes that were still recovering. */
+const calmCallsMin = 5;
+
+/** Checks that each type of request succeeded at least once. If one had no real chance, the run is undecided. */
+export function judgeAnswers(
+  calls: readonly Call[],
+  workload: Workload,
+  result: RecordedRun,
+  stalls: MachineStalls,
+): Judged {
+  const requested = new Set(calls.map(({ request }) => request.type ?? ""));
+  for (const type of requested) {
+    const ofType = calls.filter(({ request }) => request.type === type);
+    if (ofType.some(({ outcome }) => outcome === "ok")) continue;
+    const [first] = ofType;
+    const error = ofType.find(({ answer }) => answer !== null)?.answer;
+    const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
+    const reason =
+      error === undefined
+        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
+        : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${errorText(error, workload)}.`;
+    // A user's generator may be at fault, or make this type too rarely.
+    if (mayHaveHadNoChance(ofType, result) || workload.isUserDefined === true)
+      return { name: "answers", verdict: "unknown", reason, calls: [] };
+    const judged = broken("answers", reason, first === undefined ? [] : [first]);
+    const { fromUs, toUs } = spanOf(ofType);
+    return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
+  }
+  const ok = calls.filter(({ outcome }) => outcome === "ok").length;
+  const how = workload.http === undefined ? "were answered" : "succeeded";
+  return kept(
+    "answers",
+    `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
+  );
+}
+
+/** An extra field breaks no promise, but Maelstrom counts such an answer as none. */
+function extraFieldRemark(calls: readonly Call[], { answers, isUserDefined }: Workload): string {
+  if (isUserDefined === true) return "";
+  for (const {
+    request: { type = "" },
+    answer,
+  } of calls) {
+    const field = answer === null || answer.type === "error" ? undefined : extraField(answer, answers[type] ?? {});
+    if (field !== undefined)
+      return ` Remove the field ${keyOf(field)} from "${type}_ok": Maelstrom rejects answers with extra fields.`;
+  }
+  return "";
+}
+
+/** From the first start of these calls to the last end. */
+export function spanOf(calls: readonly Call[]): { readonly fromUs: number; readonly toUs: number } {
+  return {
+    fromUs: calls.reduce((first, { invokedAtUs }) => Math.min(first, invokedAtUs), Infinity),
+    toUs: calls.reduce((last, call) => Math.max(last, endOfWait(call)), 0),
+  };
+}
+
+/** Whether the faults, or an early end, can explain why none of these calls has succeeded. */
+function mayHaveHadNoChance(calls: readonly Call[], { faults, interrupted, hasFileStops }: RecordedRun): boolean {
+  // Stops at file operations can follow each other so closely that correct nodes have no time for a rare type of request.
+  if (interrupted || hasFileStops === true) return true;
+  const calm = calls.filter((call) =>
+    faults.every(({ fromUs, toUs }) => toUs < call.invokedAtUs || fromUs > call.invokedAtUs),
+  );
+  const isUndisturbed = (call: Call): boolean =>
+    faults.every(({ fromUs }) => fromUs > (call.completedAtUs ?? call.invokedAtUs));
+  return calm.length < calmCallsMin && !calm.some(isUndisturbed);
+}
+
+function errorText(answer: Body | null, { http }: Workload): string {
+  if (http === undefined || answer === null) return stringifyExact(answer);
+  return answer.type === "error" ? `"${answer["text"]}"` : bodyText(answer, 200);
+}

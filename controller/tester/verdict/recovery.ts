@@ -1,0 +1,129 @@
+/** Judges whether the nodes have recovered after the last fault. */
+
+import { groupBy } from "../../../device/lists.ts";
+import { errorCodes } from "../../../device/node/message.ts";
+import { count, listed, seconds } from "../../base/words.ts";
+import { broken, type Call, type Judged, kept } from "../../check/workloads/calls.ts";
+import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.ts";
+import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import type { ModelRecovery, Outage, Recovery, UnansweredReads } from "../clients/ending.ts";
+import { refusedAnswer, resetAnswer } from "../clients/http/exchange.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { bodyText } from "./body-text.ts";
+
+/** The name of the promise that the nodes recover. */
+export const recoveryPromise = "recovery";
+
+/** Programs give the error codes from this one on their own meanings. */
+const ownCodesMin = 1_000;
+
+const longerAdvice = "If the service needs longer, export recoveryMs from the model file.";
+
+/** @param isDemanded Whether the user has demanded any availability. */
+export function judgeRecovery(result: RecordedRun, isDemanded: boolean, stalls: MachineStalls): readonly Judged[] {
+  const { recovery } = result;
+  if (recovery === undefined) return [];
+  const { ofModel, fromUs, toUs } = recovery;
+  const judged = ofModel ? judgeByRules(ofModel, result, isDemanded) : judgeFinalReads(recovery, result, isDemanded);
+  return judged.map((each) =>
+    each.verdict === "invalid" && stalls.shortenWait(fromUs, toUs) ? stalls.excuse(each) : each,
+  );
+}
+
+/** The model's judgement, which also says so if the run has waited in vain for better final reads. */
+export function withWait(judged: Judged, { recovery }: RecordedRun): Judged {
+  if (recovery?.ofModel?.isOverdue !== true || judged.verdict !== "invalid") return judged;
+  const wait = `The final reads were repeated for ${limitText(recovery.ofModel)}.`;
+  return { ...judged, reason: `${judged.reason} ${wait} ${longerAdvice}` };
+}
+
+/** Nodes that never answer again may have lost anything. */
+function judgeFinalReads(
+  { lacking, fromUs, toUs }: Recovery,
+  { hasNetwork }: RecordedRun,
+  isDemanded: boolean,
+): Judged[] {
+  if (lacking.length === 0) return [];
+  const reason =
+    `${listed(lacking)} did not answer the final requests, although they were repeated for ${Math.round((toUs - fromUs) / 1_000_000)} s ` +
+    "without any fault. So the run cannot show that the data is still there. Does a node hang, or fail to recover?" +
+    (hasNetwork === true ? " The error code 0 is no answer, nor is a refusal where all nodes served before." : "");
+  return [isDemanded ? broken(recoveryPromise, reason, []) : undecided(reason)];
+}
+
+function judgeByRules(found: ModelRecovery, result: RecordedRun, isDemanded: boolean): Judged[] {
+  const { unanswered, outages, servedUs, agreedUs } = found;
+  if (unanswered !== null) return [judgeUnanswered(unanswered, found, result, isDemanded)];
+  const outage = outages.find((each) => isProven(each, result)) ?? outages[0];
+  if (outage !== undefined) return [judgeOutage(outage, found, result)];
+  const times = [
+    ...(servedUs === null ? [] : [`Each kind of request worked again within ${seconds(servedUs)} of the last fault.`]),
+    ...(agreedUs === null ? [] : [`The final reads were right within ${seconds(agreedUs)}.`]),
+  ];
+  return times.length === 0 || found.isOverdue ? [] : [kept(recoveryPromise, times.join(" "))];
+}
+
+function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun): Judged {
+  const { kind, nodes, serving, failures } = outage;
+  const now = serving.length === 0 ? "at none" : `only at ${listed(serving.toSorted())}`;
+  const facts =
+    `"${kind}" worked at ${count(nodes, "node")} before, but ${now} in the ${limitText(found)} after the last fault: ` +
+    `${failuresText(failures)}.`;
+  const ways = `${longerAdvice} If it need not recover by itself, export mustRecover = false.`;
+  if (isProven(outage, result)) return broken(recoveryPromise, `${facts} ${ways}`, failures);
+  const doubt = failures.every(isUnavailable)
+    ? "Such requests have also failed without a fault, or were too rare before the first, so this may be chance."
+    : "The node may be well, and the data the reason. If a refusal is the right answer, let the model judge it.";
+  return undecided(`${facts} ${doubt} ${ways}`);
+}
+
+/** Whether too many nodes are unavailable, even if those that also failed without a fault are left out. */
+function isProven({ steadyNodes, failures }: Outage, { nodes }: RecordedRun): boolean {
+  return nodes.length - failures.filter(isUnavailable).length < steadyNodes;
+}
+
+/** The read itself may be at fault, unless others of its kind have worked and a fault has happened. */
+function judgeUnanswered(
+  { count: missing, failures, hasKindWorked }: UnansweredReads,
+  found: ModelRecovery,
+  { faults }: RecordedRun,
+  isDemanded: boolean,
+): Judged {
+  const request = failures[0]?.request ?? {};
+  const others = missing > 1 ? ` and ${count(missing - 1, "other")}` : "";
+  const reason =
+    `No node answered the final read “${bodyText(request, 60)}”${others} within ${limitText(found)}: ${failuresText(failures)}. ` +
+    `Does a node hang, or fail to recover? ${longerAdvice}`;
+  const isBroken = found.demands.mustRecover && faults.length > 0 && hasKindWorked && failures.every(isUnavailable);
+  return isDemanded || isBroken ? broken(recoveryPromise, reason, failures) : undecided(reason);
+}
+
+/** Whether a call failed because its node could not serve it. Other refusals, such as 409, may concern the data. */
+function isUnavailable({ request, answer, outcome }: Call): boolean {
+  if (answer === null) return true;
+  if (isHttpResponse(answer)) return answer.status >= 500;
+  // Any other error is about a response that the client could not read.
+  if (isHttpRequest(request)) return [refusedAnswer, resetAnswer].some(({ text }) => text === answer["text"]);
+  const code: unknown = answer["code"] ?? errorCodes.timeout;
+  return code === errorCodes.temporarilyUnavailable || (outcome === "info" && Number(code) < ownCodesMin);
+}
+
+function failuresText(failures: readonly Call[]): string {
+  const textOf = ({ answer }: Call): string => {
+    if (answer === null) return "no answer";
+    return isHttpResponse(answer) ? `status ${answer.status}` : `"${answer["text"] ?? `error ${answer["code"] ?? 0}`}"`;
+  };
+  const inOrder = failures.toSorted((one, other) => one.node.localeCompare(other.node));
+  return Array.from(
+    groupBy(inOrder, textOf),
+    ([text, calls]) => `${text} at ${listed(calls.map(({ node }) => node))}`,
+  ).join("; ");
+}
+
+function limitText({ demands }: ModelRecovery): string {
+  return `${demands.recoveryMs / 1_000} s`;
+}
+
+function undecided(reason: string): Judged {
+  return { name: recoveryPromise, verdict: "unknown", reason, calls: [] };
+}
