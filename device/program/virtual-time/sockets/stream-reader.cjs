@@ -9,7 +9,7 @@
 const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { createRandom } = require("../seeded.cjs");
-const { inStep } = require("./handles.cjs");
+const { inStep, uv } = require("./handles.cjs");
 const { readSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = defined(nativeBinding("stream_wrap"));
@@ -18,6 +18,9 @@ const random = createRandom("sockets/");
 const shares = { cut: 1 / 8, delayed: 1 / 16 };
 /** The size of Node's reads. */
 const readBytesMax = 64 << 10;
+
+/** Before 1.52, libuv takes a short read from a broken connection for the end of the stream, and never reports the error. */
+const hidesErrorAfterData = process.versions.uv.localeCompare("1.52", "en", { numeric: true }) < 0;
 
 class StreamReader {
   bytesRead = 0;
@@ -29,7 +32,7 @@ class StreamReader {
   #idOf;
   /** @type {Buffer[]} */
   #unread = [];
-  /** @type {number | null} The end of the stream, or the error, that follows the unread bytes. Never changes again. */
+  /** @type {number | null} The end of the stream, or the error, that follows the unread bytes. */
   #ending = null;
   #isScheduled = false;
 
@@ -88,18 +91,23 @@ class StreamReader {
       return;
     }
     const chunk = this.#takeChunk();
+    const isLastAndShort = this.hasEnded && !this.hasUnread && chunk.length < this.#readBytes;
     this.#schedule();
-    if (this.userBuffer === null) {
-      this.#deliver(chunk.length, new Uint8Array(chunk).buffer);
-      return;
+    if (this.userBuffer === null) this.#deliver(chunk.length, new Uint8Array(chunk).buffer);
+    else {
+      this.userBuffer.set(chunk);
+      this.userBuffer = this.#deliver(chunk.length, undefined) ?? this.userBuffer;
     }
-    this.userBuffer.set(chunk);
-    this.userBuffer = this.#deliver(chunk.length, undefined) ?? this.userBuffer;
+    if (hidesErrorAfterData && isLastAndShort && this.isReading) this.#ending = uv.UV_EOF;
+  }
+
+  get #readBytes() {
+    return this.userBuffer?.length ?? readBytesMax;
   }
 
   #takeChunk() {
     const all = this.#unread.length === 1 ? defined(this.#unread[0]) : Buffer.concat(this.#unread);
-    const available = Math.min(all.length, this.userBuffer?.length ?? readBytesMax);
+    const available = Math.min(all.length, this.#readBytes);
     const length = random() < shares.cut ? 1 + Math.floor(random() * available) : available;
     this.#unread = length < all.length ? [all.subarray(length)] : [];
     this.bytesRead += length;
