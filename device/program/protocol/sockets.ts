@@ -16,11 +16,10 @@ export type Listening = {
   readonly port: number;
 };
 
-/** A datagram. A connected socket learns if nothing listens at `remote`. */
+/** A datagram. */
 export type Datagram = {
   readonly local: Place;
   readonly remote: Place;
-  readonly isConnected: boolean;
   readonly base64: string;
 };
 
@@ -33,6 +32,8 @@ export type SocketCall = { readonly id: number } & (
   | { readonly call: "read"; readonly bytes: number }
   | { readonly call: "keepAlive"; readonly keepAlive: KeepAlive | null }
   | ({ readonly call: "send" } & Datagram)
+  /** Connects a datagram socket, or disconnects it. It then receives only from `remote`, and learns if nothing listens there. */
+  | { readonly call: "associate"; readonly remote: Place | null }
   /** The program has taken the connection of an `accepted` event. */
   | { readonly call: "accept" }
   | { readonly call: "end" | "close" | "reset" }

@@ -31,9 +31,9 @@ const checks: { readonly [Name in SocketCall["call"]]: Readonly<Record<FieldOf<N
   send: {
     local: isPlace,
     remote: isPlace,
-    isConnected: (value) => typeof value === "boolean",
     base64: isBase64,
   },
+  associate: { remote: (value) => value === null || isPlace(value) },
   accept: {},
   end: {},
   close: {},

@@ -171,8 +171,8 @@ describe("a stop", () => {
 });
 
 describe("datagrams", () => {
-  const send = (machines, data, isConnected = false) =>
-    machines.call("n1", "send", { local: places.n1, remote: places.n2, isConnected, base64: btoa(data) });
+  const send = (machines, data) =>
+    machines.call("n1", "send", { local: places.n1, remote: places.n2, base64: btoa(data) });
 
   test("noise loses, duplicates and reorders them, and the trace marks exactly the lost ones", () => {
     const machines = Object.assign(new Machines(), { noise: heavyNoise }).listen({ protocol: "udp" });
@@ -189,7 +189,7 @@ describe("datagrams", () => {
   });
 
   test("only a connected socket learns of a closed port", () => {
-    const seen = [false, true].map((isConnected) => send(new Machines(), "a", isConnected).run().seen("n1"));
+    const seen = [null, places.n2].map((remote) => send(new Machines().call("n1", "associate", { remote }), "a").run().seen("n1"));
     expect(seen).toEqual([[], ["ECONNREFUSED"]]);
   });
 });
@@ -202,7 +202,8 @@ describe("a program's mistakes", () => {
     ["write", {}],
     ["connect", { local: places.n1, remote: null }],
     ["listen", { protocol: "tcp", addresses: "all", port: 80 }],
-    ["send", { local: places.n1, remote: places.n2, isConnected: false, base64: "a" }],
+    ["send", { local: places.n1, remote: places.n2, base64: "a" }],
+    ["associate", { remote: "n2" }],
     ["read", { bytes: "many" }],
     ["keepAlive", { keepAlive: {} }],
   ])("the malformed call %s %j fails the node, and has no effect", (call, fields) => {

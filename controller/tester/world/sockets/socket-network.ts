@@ -32,6 +32,8 @@ export type NetworkParts = WireParts &
 type Process = {
   readonly node: string;
   readonly listeners: Map<number, Listening>;
+  /** The peers of its connected datagram sockets. */
+  readonly associations: Map<number, Place>;
   readonly connections: Map<number, TcpEndpoint>;
   /** The established connections that it has not accepted yet, as during a pause. They are among `connections` too. */
   readonly acceptQueue: Map<number, TcpEndpoint>;
@@ -113,6 +115,10 @@ export class SocketNetwork {
       case "send":
         this.#sendDatagram(process, id, call);
         break;
+      case "associate":
+        if (call.remote === null) process.associations.delete(id);
+        else process.associations.set(id, call.remote);
+        break;
       case "write":
         endpoint?.write(atob(call.base64));
         break;
@@ -128,6 +134,7 @@ export class SocketNetwork {
       case "close":
       case "reset":
         process.listeners.delete(id);
+        process.associations.delete(id);
         process.connections.delete(id);
         process.acceptQueue.delete(id);
         if (call.call === "close") endpoint?.close();
@@ -160,7 +167,7 @@ export class SocketNetwork {
     remote: Place,
     conversation?: Conversation,
   ): TcpEndpoint | null {
-    const listener = this.#listenerAt(node, "tcp", local);
+    const listener = this.#listenerAt(node, "tcp", local, remote);
     if (listener === undefined) return null;
     const { process, id } = listener;
     let acceptedId: number | null = null;
@@ -190,15 +197,17 @@ export class SocketNetwork {
     return endpoint;
   }
 
-  #sendDatagram(process: Process, id: number, { local, remote, isConnected, base64 }: Datagram): void {
+  #sendDatagram(process: Process, id: number, { local, remote, base64 }: Datagram): void {
     const { node: from } = process;
     const to = this.#nodesByAddress.get(remote.address) ?? from;
+    const isConnected = process.associations.has(id);
     const refuse = (): null => {
-      this.#post(process, { id, kind: "error", code: "ECONNREFUSED" });
+      if (isSamePlace(process.associations.get(id), remote))
+        this.#post(process, { id, kind: "error", code: "ECONNREFUSED" });
       return null;
     };
     const arrive = (): Loss | null => {
-      const listener = this.#listenerAt(to, "udp", remote);
+      const listener = this.#listenerAt(to, "udp", remote, local);
       if (listener !== undefined)
         this.#post(listener.process, { id: listener.id, kind: "datagram", remote: local, base64 });
       else if (isConnected) this.#wire.send({ from: to, to: from, arrive: refuse });
@@ -212,10 +221,12 @@ export class SocketNetwork {
   }
 
   /** Of sockets that share a port, the latest one gets all, as in Linux. */
-  #listenerAt(node: string, protocol: Listening["protocol"], { address, port }: Place): Listener | undefined {
+  #listenerAt(node: string, protocol: Listening["protocol"], { address, port }: Place, sender: Place): Listener | undefined {
     const process = this.#processOf(node);
     const onPort = [...process.listeners].filter(([, each]) => each.protocol === protocol && each.port === port);
-    const found = onPort.findLast(([, { addresses }]) => addresses.includes(address));
+    const found = onPort.findLast(
+      ([id, { addresses }]) => addresses.includes(address) && isSamePlace(process.associations.get(id) ?? sender, sender),
+    );
     if (found !== undefined) return { process, id: found[0] };
     const [[, other] = []] = onPort;
     if (other?.protocol === "tcp" && this.#nodesByAddress.has(address)) this.#parts.onUnreachable(node, other);
@@ -238,6 +249,7 @@ export class SocketNetwork {
     const process = this.#processes.get(node) ?? {
       node,
       listeners: new Map(),
+      associations: new Map(),
       connections: new Map(),
       acceptQueue: new Map(),
       events: [],
@@ -252,6 +264,10 @@ export class SocketNetwork {
     this.#endpoints.set(node, endpoints);
     return endpoints;
   }
+}
+
+function isSamePlace(one: Place | undefined, other: Place): boolean {
+  return one?.address === other.address && one.port === other.port;
 }
 
 function eventOf(id: number, event: StreamEvent): SocketEvent {

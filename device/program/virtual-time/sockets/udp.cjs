@@ -3,6 +3,7 @@
 
 /** @import { Place, SocketEvent } from "../../protocol/sockets.ts" */
 /** @import { UdpHandle } from "../internals.ts" */
+/** @import { Binding } from "./machine.cjs" */
 const { AsyncResource } = require("node:async_hooks");
 const { constants: system } = require("node:os");
 const { requestRealNetwork } = require("../bench.cjs");
@@ -38,11 +39,15 @@ class UdpSocket {
   /** @type {Place | null} */
   #local = null;
   #isV6 = false;
-  /** @type {(() => void) | null} */
+  /** @type {Binding | null} With the port 0 if the program has chosen none. */
+  #binding = null;
+  /** @type {(() => void) | null} Set while it has a port. */
   #freePort = null;
   /** @type {Place | null} Set while it is connected. */
   #remote = null;
   #isReceiving = false;
+  /** The refusal of an earlier datagram. The next read or send reports it, and resets it to 0. */
+  #status = 0;
   #bufferBytes = { receive: bufferBytesDefault, send: bufferBytesDefault };
 
   /** @param {UdpHandle} handle */
@@ -64,24 +69,30 @@ class UdpSocket {
     const addresses = addressesOf(address, (flags & constants.UV_UDP_IPV6ONLY) !== 0);
     if (addresses.length === 0) return uv.UV_EADDRNOTAVAIL;
     // Node does not validate this port. Its native code makes 16 bits of any value, such as a text from the environment.
-    const port = givenPort & 0xffff || ports.nextFree();
-    this.#freePort = ports.take({ addresses, port, isShared: (flags & system.UV_UDP_REUSEADDR) !== 0 });
-    if (this.#freePort === null) return uv.UV_EADDRINUSE;
+    const port = givenPort & 0xffff;
+    const binding = { addresses, port, isShared: (flags & system.UV_UDP_REUSEADDR) !== 0 };
+    if (!ports.isFree(binding)) return uv.UV_EADDRINUSE;
+    this.#binding = binding;
     this.#local = { address, port };
     this.#isV6 = address.includes(":");
     this.#id = register(this);
-    callSocket({ call: "listen", id: this.#id, protocol: "udp", addresses, port });
+    this.#holdPort();
     return 0;
   }
 
   /** @type {(address: string, port: number) => number} */
   connect(address, port) {
-    this.#remote = ports.route(address, port);
+    this.#holdPort();
+    this.#associate(ports.route(address, port));
     return 0;
   }
 
+  /** As in Linux, the socket loses a port that the program has not chosen. */
   disconnect() {
-    this.#remote = null;
+    this.#associate(null);
+    if (this.#binding?.port !== 0) return 0;
+    this.#releasePort();
+    this.#local = { ...defined(this.#local), port: 0 };
     return 0;
   }
 
@@ -107,12 +118,13 @@ class UdpSocket {
    */
   send(_request, chunks, _count, port, address) {
     const bytes = Buffer.concat(chunks);
+    this.#holdPort();
     if (bytes.length > payloadBytesMax[this.#isV6 ? "v6" : "v4"]) return uv.UV_EMSGSIZE;
+    if (this.#status !== 0) return this.#takeStatus();
     const remote = typeof address === "string" ? ports.route(address, port) : this.#remote;
     if (remote !== null) {
       const local = { address: sourceFor(remote.address), port: defined(this.#local).port };
-      const isConnected = this.#remote !== null;
-      callSocket({ call: "send", id: defined(this.#id), local, remote, isConnected, base64: bytes.toString("base64") });
+      callSocket({ call: "send", id: defined(this.#id), local, remote, base64: bytes.toString("base64") });
     }
     return bytes.length + 1;
   }
@@ -155,24 +167,47 @@ class UdpSocket {
 
   close() {
     this.#isReceiving = false;
-    this.#freePort?.();
     if (this.#id === null) return;
+    this.#releasePort();
     unregister(this.#id);
-    callSocket({ call: "close", id: this.#id });
   }
 
   /** @param {SocketEvent} event */
   receive(event) {
+    if (event.kind === "error") this.#status = uv[`UV_${event.code}`];
     inStep(this.#context, () => {
-      if (!this.#isReceiving) return;
-      if (event.kind === "error") return void this.#handle.onmessage(uv[`UV_${event.code}`], this.#handle);
-      if (event.kind !== "datagram") return;
-      const { remote, base64 } = event;
-      const peer = this.#remote ?? remote;
-      if (peer.address !== remote.address || peer.port !== remote.port) return;
-      const bytes = Buffer.from(base64, "base64");
-      this.#handle.onmessage(bytes.length, this.#handle, bytes, socketAddress(remote, this.#isV6));
+      if (this.#isReceiving && this.#status !== 0) this.#handle.onmessage(this.#takeStatus(), this.#handle);
+      if (!this.#isReceiving || event.kind !== "datagram") return;
+      const bytes = Buffer.from(event.base64, "base64");
+      this.#handle.onmessage(bytes.length, this.#handle, bytes, socketAddress(event.remote, this.#isV6));
     });
+  }
+
+  #holdPort() {
+    if (this.#freePort !== null) return;
+    const binding = defined(this.#binding);
+    const port = binding.port || ports.nextFree();
+    this.#freePort = ports.take({ ...binding, port });
+    this.#local = { ...defined(this.#local), port };
+    callSocket({ call: "listen", id: defined(this.#id), protocol: "udp", addresses: binding.addresses, port });
+  }
+
+  #releasePort() {
+    this.#freePort?.();
+    this.#freePort = null;
+    callSocket({ call: "close", id: defined(this.#id) });
+  }
+
+  /** @param {Place | null} remote */
+  #associate(remote) {
+    this.#remote = remote;
+    callSocket({ call: "associate", id: defined(this.#id), remote });
+  }
+
+  #takeStatus() {
+    const status = this.#status;
+    this.#status = 0;
+    return status;
   }
 }
 
