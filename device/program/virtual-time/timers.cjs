@@ -14,11 +14,13 @@ const realWait = promises.setTimeout;
 
 /** @typedef {[delayMs: number, value?: unknown, options?: import("node:timers").TimerOptions | undefined]} WaitArgs */
 
-/** @type {Map<string, Timeout>} The running timers that the program has converted to a number. */
+/** @type {Map<string, Timeout>} The timers that the program has converted to a number. */
 const timersById = new Map();
 let lastId = 0;
 
 class Timeout {
+  /** Whether it has ended or was closed. Node does not document this field, but programs read it. */
+  _destroyed = false;
   #id = ++lastId;
   #context = new AsyncResource("Timeout");
   #callback;
@@ -44,19 +46,14 @@ class Timeout {
   }
 
   refresh() {
-    if (this.#isClosed) return this;
-    this.#cancel();
-    /** @type {Event} */
-    const event = { atMs: agenda.nowMs + this.#delayMs, rank: 0, timer: this, run: () => this.#expire(event) };
-    this.#event = event;
-    agenda.add(event);
+    this.#start(agenda.nowMs);
     return this;
   }
 
   close() {
     this.#isClosed = true;
     this.#cancel();
-    timersById.delete(String(this.#id));
+    this.#end();
     return this;
   }
 
@@ -75,12 +72,28 @@ class Timeout {
   }
 
   [Symbol.toPrimitive]() {
-    if (this.#event !== null) timersById.set(String(this.#id), this);
+    if (!this.#isClosed) timersById.set(String(this.#id), this);
     return this.#id;
   }
 
   [Symbol.dispose]() {
     this.close();
+  }
+
+  /** @param {number} startMs */
+  #start(startMs) {
+    if (this.#isClosed) return;
+    this.#cancel();
+    this._destroyed = false;
+    /** @type {Event} */
+    const event = { atMs: startMs + this.#delayMs, rank: 0, timer: this, run: () => this.#expire(event) };
+    this.#event = event;
+    agenda.add(event);
+  }
+
+  #end() {
+    this._destroyed = true;
+    timersById.delete(String(this.#id));
   }
 
   #cancel() {
@@ -93,9 +106,14 @@ class Timeout {
     // An earlier timer of the same step may have closed or refreshed this one.
     if (event !== this.#event) return;
     this.#event = null;
-    if (this.#isRepeated) this.refresh();
-    else timersById.delete(String(this.#id));
-    this.#context.runInAsyncScope(this.#callback);
+    const startMs = agenda.nowMs;
+    try {
+      this.#context.runInAsyncScope(this.#callback);
+    } finally {
+      // As in Node, the next period counts from before the callback, but follows the timers that the callback has started.
+      if (this.#isRepeated) this.#start(startMs);
+      else if (this.#event === null) this.#end();
+    }
   }
 }
 
