@@ -139,6 +139,13 @@ test.each([
   ["starts a worker thread", `new (await import("node:worker_threads")).Worker("", { eval: true });`],
   ["reads the timestamps of files", `return (await files.stat(".")).mtime;`],
   ["reads the timestamps of files", `return String((await files.stat(".", { bigint: true })).mtimeNs);`],
+  [
+    "calls setImmediate in a loop while time passes",
+    `let hasFired = false;
+    setTimeout(() => (hasFired = true), 1);
+    for (const endMs = Date.now() + 20; !hasFired && Date.now() < endMs; ) await new Promise(setImmediate);
+    return hasFired;`,
+  ],
   ["uses the network", `(await import("node:dgram")).createSocket("udp4").unref();`],
   ["starts other processes", `(await import("node:child_process")).spawn(process.execPath, ["-v"]).unref();`],
   ["watches files", `fs.watch("."); await wait(1);`],

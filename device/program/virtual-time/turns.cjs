@@ -20,6 +20,9 @@ const watchEveryMs = 50;
 /** A program that reads the clock this often in one step has computed for 1 ms. */
 const readsPerMs = 5_000;
 
+/** A step may go on for this many iterations of the event loop that take time, while Node would long have run an event. */
+const lateIterationsMax = 3;
+
 /** @type {"loading" | "inTurns" | "released"} Changes once: when the program first waits, or takes the real input. */
 let phase = "loading";
 /** @type {Readable | null} Created when the program first uses `process.stdin`. */
@@ -27,6 +30,10 @@ let input = null;
 let steps = 0;
 /** Reads of the clock in this step. */
 let reads = 0;
+/** The iterations of the event loop in this step that have ended with an overdue event. */
+let lateIterations = 0;
+/** Set from a call of `stayBusy` until the end of its iteration. */
+let hasBeenBusy = false;
 
 /** Takes over standard input and the end of the event loop. */
 function keepTurns() {
@@ -87,6 +94,16 @@ function stayBusy(durationMs) {
   const untilMs = agenda.nowMs + Math.ceil(durationMs);
   if (isReleased()) agenda.nowMs = untilMs;
   while (agenda.nowMs < untilMs) awaitTurn(untilMs);
+  if (isReleased() || hasBeenBusy) return;
+  hasBeenBusy = true;
+  setImmediate(checkLateness);
+}
+
+/** Node runs timers and reads sockets between immediates, but a step lasts until there is none left. */
+function checkLateness() {
+  hasBeenBusy = false;
+  if ((agenda.nextMs ?? Number.POSITIVE_INFINITY) <= agenda.nowMs || inbox.isDue) lateIterations += 1;
+  if (lateIterations > lateIterationsMax) bench.requestRealTime("calls setImmediate in a loop while time passes");
 }
 
 function openInput() {
@@ -117,6 +134,7 @@ function step() {
   }
   steps += 1;
   reads = 0;
+  lateIterations = 0;
   // After each immediate, Node runs the callbacks of promises, and handles an uncaught error as usual.
   for (const action of actions) setImmediate(action);
   setImmediate(checkResources);
