@@ -19,6 +19,7 @@ import { messageIds } from "../programs/process/message-ids.ts";
 import { OutsideFiles } from "../programs/process/outside-files.ts";
 import type { Transcript } from "../programs/process/transcript.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
+import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
@@ -58,17 +59,22 @@ export function executeRun(settings: DirectedSettings, program: NodeProgram, too
     tools.cleanup,
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
   );
+  const ledgers = new TimestampLedgers(tools.cleanup);
   const record = (guard: Guard | null) =>
     recordRun(
       new RunDriver(
         { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
-        startHostOf(program, settings, data, tools),
+        startHostOf(program, settings, data, ledgers, tools),
         tools.watcher,
         guard,
         data,
       ),
     );
-  return program.kind === "module" ? withGuard(record) : record(null).finally(() => data.remove());
+  return program.kind === "module"
+    ? withGuard(record)
+    : record(null)
+        .finally(() => data.remove())
+        .finally(() => ledgers.remove());
 }
 
 /** Executes a run to its end. An error of the program is part of the result. */
@@ -96,6 +102,7 @@ function startHostOf(
   program: NodeProgram,
   settings: RunSettings,
   data: DataDirectories,
+  ledgers: TimestampLedgers,
   { cleanup, logFolder, onErrorLine, transcript }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
@@ -119,7 +126,7 @@ function startHostOf(
     const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, outsideFiles };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
-      data.commandFor(start.id, commandOf(start.id)),
+      ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),
       keepsTurns,
       tools,
       listener,

@@ -19,6 +19,11 @@ const startMs = agenda.nowMs;
 const uptimeMs = () => readClock() - startMs;
 const dateMs = () => epochMs + readClock() + clockSkewMs();
 
+/** @returns {number} The date for the preload itself. Unlike the program's reads, this one never lets time pass. */
+function peekDateMs() {
+  return epochMs + agenda.nowMs + clockSkewMs();
+}
+
 /** Replaces the clocks of `Date`, `Intl`, `Temporal`, `performance`, `process` and `os`. */
 function replaceClocks() {
   replaceDate();
@@ -90,4 +95,4 @@ function replacePerformance() {
   });
 }
 
-module.exports = { replaceClocks };
+module.exports = { peekDateMs, replaceClocks };

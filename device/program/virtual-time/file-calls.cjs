@@ -11,7 +11,7 @@ const { basename, dirname, join, relative, resolve, sep } = require("node:path")
 const { isUint8Array } = require("node:util").types;
 const bench = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
-const { intercept, nativeBinding } = require("./intercept.cjs");
+const { afterSuccess, intercept, nativeBinding } = require("./intercept.cjs");
 const { isReleased } = require("./turns.cjs");
 
 const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constants;
@@ -130,28 +130,6 @@ function reportJobs(binding, name, reporter) {
       return job;
     },
   });
-}
-
-/**
- * Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback.
- *
- * @type {(binding: FsBinding, call: Method, args: unknown[], then: (result: unknown) => void) => unknown}
- */
-function afterSuccess(binding, call, args, then) {
-  /** @param {unknown} result */
-  const tap = (result) => {
-    then(result);
-    return result;
-  };
-  if (args.includes(binding.kUsePromises)) return /** @type {Promise<unknown>} */ (call(...args)).then(tap);
-  const request = args.find((each) => each instanceof binding.FSReqCallback);
-  if (request === undefined) return tap(call(...args));
-  const { oncomplete } = request;
-  request.oncomplete = (error, ...results) => {
-    if (!error) then(results[0]);
-    oncomplete.call(request, error, ...results);
-  };
-  return call(...args);
 }
 
 /** @type {(binding: FsBinding) => void} For a text, `writeFileSync` opens, writes and closes in one native call. */

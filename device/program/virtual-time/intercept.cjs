@@ -1,7 +1,7 @@
 "use strict";
 /** Helpers for replacing Node's functions. */
 
-/** @import { Bindings, MethodOf } from "./internals.ts" */
+/** @import { Bindings, FsBinding, Method, MethodOf } from "./internals.ts" */
 
 /**
  * Routes the calls of a method through `handle`, if this version of Node has the method. It keeps its name, length and
@@ -21,6 +21,28 @@ function intercept(owner, name, handle) {
   methods[name] = new Proxy(methods[name], {
     apply: (original, self, /** @type {Args} */ args) => handle(original.bind(self), args, self),
   });
+}
+
+/**
+ * Calls `then` with the result before the program gets it, whether that is by a return, a promise or a callback.
+ *
+ * @type {(binding: FsBinding, call: Method, args: unknown[], then: (result: unknown) => void) => unknown}
+ */
+function afterSuccess(binding, call, args, then) {
+  /** @param {unknown} result */
+  const tap = (result) => {
+    then(result);
+    return result;
+  };
+  if (args.includes(binding.kUsePromises)) return /** @type {Promise<unknown>} */ (call(...args)).then(tap);
+  const request = args.find((each) => each instanceof binding.FSReqCallback);
+  if (request === undefined) return tap(call(...args));
+  const { oncomplete } = request;
+  request.oncomplete = (error, ...results) => {
+    if (!error) then(results[0]);
+    oncomplete.call(request, error, ...results);
+  };
+  return call(...args);
 }
 
 /**
@@ -78,4 +100,4 @@ function callerFile(skipped) {
   return files.find((file) => !file.startsWith(__dirname) && !skipped?.test(file)) ?? "";
 }
 
-module.exports = { callerFile, intercept, isCalledByLoader, nativeBinding, withoutWarnings };
+module.exports = { afterSuccess, callerFile, intercept, isCalledByLoader, nativeBinding, withoutWarnings };

@@ -50,8 +50,16 @@ export type FsBinding = FileFunctions & {
   readonly FileHandle: Class<{ close(): Promise<void> }>;
   readonly kUsePromises: symbol;
   close(descriptor: number): void;
+  stat: Stat<NativePath>;
+  lstat: Stat<NativePath>;
+  fstat: Stat<number>;
   [job: `${string}Job`]: Class<Job>;
 };
+
+type Stat<File> = (file: File, isBigint: boolean, request: undefined, mayThrow: boolean) => StatValues | undefined;
+
+/** The fields of `stat`. Most calls share one array. */
+export type StatValues = Float64Array | BigInt64Array;
 
 /** The native functions that change files, with their results on success. Older versions lack some. */
 export type FileFunctions = {

@@ -68,10 +68,11 @@ function install() {
   const hasNetwork = "ADRIFT_NETWORK" in process.env && require("./sockets/index.cjs").simulateSockets();
   require("./outside.cjs").watchOutside(hasNetwork);
   require("./channels.cjs").unrefChannels();
+  // The ledger of timestamps needs the real clock, and the real file operations.
+  require("./timestamps/index.cjs").replaceTimestamps();
   require("./clocks.cjs").replaceClocks();
   require("./randomness.cjs").replaceRandomness();
   require("./files.cjs").delayFiles();
-  require("./timestamps.cjs").watchTimestamps();
   require("./thread-pool.cjs").delayThreadPool();
   require("./sqlite.cjs").adaptSqlite();
   syncBuiltinESMExports();

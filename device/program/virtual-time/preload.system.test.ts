@@ -117,28 +117,47 @@ test.runIf(hasSqlite)("a program that distrusts SQLite's schema asks for real ti
   expect(await resultOf(`${database} db.exec("pragma trusted_schema = off");`, 1)).toContain("trusted_schema");
 });
 
-const freshFile = `fs.mkdirSync("data"); fs.writeFileSync("data/a", "");`;
+const unknownTimestamp = "reads a timestamp of a file that its node's clock has not set";
+
+/** Another process writes this file, so the preload does not see that. */
+const foreignFile = `execFileSync(process.execPath, ["-e", "fs.writeFileSync('a', 'text')"]);`;
 
 test.each([
-  `fs.statSync(process.env.ADRIFT_DATA).mtimeMs`,
-  `fs.lstatSync(Buffer.from("data/a"), { bigint: true }).ctime`,
-  `fs.statSync(new URL("data/a", import.meta.url)).birthtimeMs`,
-  `fs.fstatSync(fs.openSync("data/a")).mtimeMs`,
-  `[fs.statSync("data/a"), fs.unlinkSync("data/a")][0].mtimeMs`,
-  `(fs.symlinkSync("data", "link", "junction"), fs.statSync("link/a").mtimeMs)`,
-])("a program that reads `%s` while it loads asks for real time", async (timestamp) => {
-  expect(await resultOf(`${freshFile} return ${timestamp};`, 1)).toBe("the program reads the timestamps of files");
+  `fs.lstatSync(Buffer.from("a"), { bigint: true }).ctime`,
+  `fs.statSync(new URL("a", import.meta.url)).birthtimeMs`,
+  `fs.fstatSync(fs.openSync("a")).mtimeMs`,
+  `[fs.statSync("a"), fs.unlinkSync("a")][0].mtimeMs`,
+  `(await files.stat("program.mjs")).mtime`,
+  `String((await files.stat("a", { bigint: true })).mtimeNs)`,
+  `(fs.writeFileSync("b", ""), fs.statSync("b").atimeMs)`,
+  `(fs.copyFileSync("a", "b"), fs.statSync("b").mtimeMs)`,
+])("a program that reads the real timestamp `%s` asks for real time", async (timestamp) => {
+  expect(await resultOf(`${foreignFile} return ${timestamp};`, 1)).toBe(`the program ${unknownTimestamp}`);
 });
 
-test("a loading program may read the timestamps of its modules, and the sizes of its data", async () => {
-  const source = `${freshFile} return [fs.statSync("program.mjs").mtimeMs > 0, fs.statSync("data/a").size];`;
-  expect(await resultOf(source, 1)).toEqual(await resultOf(source));
+test("a virtual timestamp ends with a change that the preload has not seen", async () => {
+  const source = `fs.writeFileSync("a", "");
+    execFileSync(process.execPath, ["-e", "fs.utimesSync('a', 1, 1)"]);
+    await wait(1);
+    return fs.statSync("a").mtimeMs;`;
+  expect(await resultOf(source, 1)).toBe(`the program ${unknownTimestamp}`);
+});
+
+test("a loading program may read the timestamps of its modules, and the size of any file", async () => {
+  const source = `${foreignFile} return [fs.statSync("program.mjs").mtimeMs, fs.statSync("a").size];`;
+  expect(await resultOf(source, 1)).toEqual([expect.closeTo(Date.now(), -7), 4]);
+});
+
+test("files get the node's date, and those of one millisecond keep their order", async () => {
+  const source = `await wait(250);
+    for (const name of ["b", "a"]) fs.writeFileSync(name, "text");
+    const [a, b] = [await files.stat("a"), await promisify(fs.stat)("b")];
+    return [a.mtime, b.mtime, a.mtimeMs > b.mtimeMs];`;
+  expect(await resultOf(source, 1)).toEqual(["2030-01-01T00:00:00.250Z", "2030-01-01T00:00:00.250Z", true]);
 });
 
 test.each([
   ["starts a worker thread", `new (await import("node:worker_threads")).Worker("", { eval: true });`],
-  ["reads the timestamps of files", `return (await files.stat(".")).mtime;`],
-  ["reads the timestamps of files", `return String((await files.stat(".", { bigint: true })).mtimeNs);`],
   [
     "calls setImmediate in a loop while time passes",
     `let hasFired = false;
