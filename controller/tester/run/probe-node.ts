@@ -63,6 +63,7 @@ async function probe(
     ? {
         ...withSimulatedNetwork(inVirtualTime(command, settings), node, namedAddresses(nodes)).environment,
         ADRIFT_SEED: "0",
+        ADRIFT_PROBE: "1",
       }
     : command.environment;
   const probed = new DataDirectories(cleanup).commandFor(node, { ...command, environment });

@@ -1,10 +1,13 @@
 /** Starts an HTTP server once before its runs, to find out whether it can run in virtual time. */
 
 import { join } from "node:path";
+import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
+import { NodeFailure, obstacleIn } from "../programs/failures.ts";
 import { isListening, localAddresses } from "../programs/local-ports.ts";
+import { parseMessage } from "../programs/process/parse-message.ts";
 import { Supervisor } from "../programs/process/supervisor.ts";
 import { forStart, lateServer } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
@@ -15,7 +18,7 @@ const pollEveryMs = 50;
 /**
  * Returns `true` at the first line of the preload, and `false` if a real port opens instead.
  *
- * @throws {NodeFailure} if neither happens
+ * @throws {NodeFailure} if neither happens; {OutsideWorld} if that line asks for real time
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
@@ -25,12 +28,21 @@ export async function findWhetherServerKeepsTurns(
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
   const [{ name: node, port } = { name: "", port: 0 }] = addresses;
   const simulated = withSimulatedNetwork(inVirtualTime(command, settings), node, addresses);
-  const probed = new DataDirectories(cleanup).commandFor(node, simulated);
+  const probed = new DataDirectories(cleanup).commandFor(node, {
+    ...simulated,
+    environment: { ...simulated.environment, ADRIFT_PROBE: "1" },
+  });
   const log = new LogFile(join(logFolder, "start.log"));
   let stop: () => void = () => undefined;
   try {
     return await new Promise<boolean>((resolve, onFailure) => {
-      const server = new Supervisor(node, probed, log, cleanup, { onLine: () => resolve(true), onFailure });
+      const onLine = (line: string) => {
+        const message = parseMessage(node, line, probed);
+        const obstacle = message instanceof NodeFailure ? null : obstacleIn(message.body as UncheckedLine);
+        if (obstacle === null) resolve(true);
+        else onFailure(obstacle);
+      };
+      const server = new Supervisor(node, probed, log, cleanup, { onLine, onFailure });
       const polls = setInterval(async () => (await isListening(port)) && resolve(false), pollEveryMs);
       server.setLimit(forStart, (overrun) => lateServer(node, overrun));
       stop = () => {
