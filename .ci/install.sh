@@ -25,6 +25,9 @@ oldest_node=20.19.0
 newest_node=26
 # The version that the guides recommend.
 recommended_node=24
+# The versions on which virtual time is compared with plain Node. On any other, the preload checks itself first.
+tested_nodes=("$oldest_node" 22 "$recommended_node" "$newest_node")
+untested_node=25
 
 cache=$PWD/node_modules/.cache
 packages_job=
@@ -32,7 +35,7 @@ packages_job=
 # Prints the Debian packages that the part $1 needs.
 packages_of() {
   case $1 in
-    static | quick | slow | demo | gate-simulating | newest-* | campaign | mutants) ;;
+    static | quick | slow | demo | gate-simulating | gate-virtual-time | newest-node | plain-node | campaign | mutants) ;;
     gate-* | recommended-node) echo "${gate_packages[@]}" ;;
     guests) echo "${gate_packages[@]}" "${further_packages[@]}" "${guest_packages[@]}" ;;
     windows) echo "${gate_packages[@]}" "${windows_packages[@]}" ;;

@@ -5,9 +5,9 @@ source .ci/install.sh
 export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
-gate=(static quick slow demo gate-simulating gate-computing gate-waiting gate-alone)
+gate=(static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone)
 rest=(
-  alone clusters slow-boards guests windows waiting computing thorough recommended-node newest-node newest-preload campaign mutants
+  alone clusters slow-boards guests windows waiting computing thorough recommended-node newest-node plain-node campaign mutants
   tester
 )
 
@@ -58,7 +58,7 @@ run_since() {
 }
 
 run_part() {
-  local files
+  local files version
   read -ra files <<<"${selected[$1]:-}"
   case $1 in
     static)
@@ -77,10 +77,20 @@ run_part() {
       check compare_fingerprints
       tests with_node "$recommended_node" npm run test:system -- --project "$1" "${files[@]}"
       ;;
+    gate-virtual-time)
+      for version in "$oldest_node" "$recommended_node"; do
+        tests with_node "$version" npm run test:system -- --project "$1" "${files[@]}"
+      done
+      ;;
     gate-*) tests with_node "$oldest_node" npm run test:system -- --project "$1" "${files[@]}" ;;
     recommended-node) tests with_node "$recommended_node" npm run test:system -- --project gate-alone ;;
     newest-node) tests with_node "$newest_node" npx vitest run "${node_dependent[@]}" ;;
-    newest-preload) tests with_node "$newest_node" npm run test:system -- virtual-time tester/world ;;
+    plain-node)
+      for version in "${tested_nodes[@]}"; do
+        tests with_node "$version" env ADRIFT_PROGRAMS=all npm run test:system -- plain-node virtual-time tester/world
+      done
+      tests with_node "$untested_node" npm run test:system -- plain-node/untested-node
+      ;;
     # Simulations give the same results on every version of Node, and the newest one is the fastest.
     thorough) tests with_node "$newest_node" npm run test:system -- --project thorough ;;
     campaign) check with_node "$newest_node" npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;

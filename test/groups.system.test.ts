@@ -2,6 +2,7 @@ import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
+import { testedMajors } from "../device/program/virtual-time/untested/index.cjs";
 import { folderOf, modules } from "../scripts/lint/modules.ts";
 import { temporaryFolder } from "./folders.fixture.ts";
 import { groups } from "./groups.ts";
@@ -70,6 +71,17 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     expect(runs).toContain("20.19.0 device/board/board.slow.test.ts");
   });
 
+  test("virtual time is compared with plain Node on exactly the versions that the preload takes for tested", () => {
+    const versionsOf = (part: string) =>
+      withParts(`tests() { [[ $* == *untested-node ]] || echo "\${2%%.*}"; }; run_part ${part}`)
+        .stdout.trim()
+        .split("\n")
+        .map(Number);
+    expect(versionsOf("plain-node")).toEqual(testedMajors);
+    expect(versionsOf("gate-virtual-time")).toEqual([20, 24]);
+    expect(testedMajors).not.toContain(Number(withParts("echo $untested_node").stdout));
+  });
+
   test("only packages that the chosen parts lack are installed", () => {
     const installedFor = (parts: string) =>
       withParts(`gate_packages=(dpkg no-such-a); further_packages=(no-such-b); install_packages() { echo -n "$*" >&3; }
@@ -86,7 +98,7 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     { selection: "true", parts: "static quick demo:" },
     {
       selection: "echo slow a; false",
-      parts: "static quick slow demo gate-simulating gate-computing gate-waiting gate-alone:",
+      parts: "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone:",
     },
   ])("given --since, when the selection is `$selection`, then it runs $parts", ({ selection, parts }) => {
     const standIns = `install_dependencies() { :; }; npx() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;

@@ -29,6 +29,22 @@ export const gate: readonly Group[] = [
     files: system("controller/experiment/fuzz/campaign", "controller/experiment/fuzz/determinism", "test/labs/slips"),
   },
   {
+    // They depend on Node's internals, so they run on several versions.
+    name: "gate-virtual-time",
+    filesAtOnce: 2,
+    minutesMax: 25,
+    files: system(
+      "device/program/virtual-time/preload",
+      "controller/tester/world/sockets/loopback",
+      "controller/tester/world/disk/data-directory",
+      "test/plain-node/sockets",
+      "test/plain-node/killed-process",
+      "test/plain-node/files",
+      "test/plain-node/timers",
+      "test/plain-node/untested-node",
+    ),
+  },
+  {
     // The installations and the site each need minutes of CPU time, and have no deadlines.
     name: "gate-computing",
     filesAtOnce: 2,
@@ -36,14 +52,10 @@ export const gate: readonly Group[] = [
     files: system(
       "test/package",
       "test/library",
-      "device/program/virtual-time/preload",
       "controller/cli/tester/virtual-time",
       "controller/cli/tester/fault-reach",
       "controller/cli/tester/http-services",
       "controller/course/any-language/go",
-      "controller/tester/world/sockets/loopback",
-      "controller/tester/world/sockets/killed-process",
-      "controller/tester/world/disk/data-directory",
       "test/site",
       "test/groups",
     ),

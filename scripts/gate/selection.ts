@@ -39,6 +39,7 @@ const systemSubjects: Readonly<Record<string, string>> = {
   "device/program": "controller/tester",
   "test/kafka": "controller/bench",
   "test/labs": "controller/course",
+  "test/plain-node": "controller/tester",
   "test/pull.system.test.ts": "controller/bench",
   "test/real-servers": "controller/tester",
   "test/redis": "controller/bench",

@@ -17,18 +17,6 @@ export const prelude = `
 
 /** By topic. */
 export const scenarios: Readonly<Record<string, string>> = {
-  "the order of callbacks": `
-    const order = [];
-    await new Promise((resolve) => {
-      setTimeout(() => {
-        Promise.resolve().then(() => order.push("promise"));
-        process.nextTick(() => order.push("tick"));
-        clearTimeout(cleared);
-      });
-      const cleared = setTimeout(() => order.push("cleared"));
-      setTimeout((...args) => resolve(order.push(args)), "1", 2, 3);
-    });
-    return order;`,
   "timer objects": `
     const seen = [];
     clearTimeout(String(setTimeout(() => seen.push("id"))));
@@ -39,6 +27,7 @@ export const scenarios: Readonly<Record<string, string>> = {
       if (seen.push(this.unref().hasRef()) < 3) this.ref().refresh();
       else resolve();
     }));
+    seen.push(await new Promise((resolve) => setTimeout((...args) => resolve(args), "1", 2, 3)));
     return [seen, setTimeout.name, await promisify(setTimeout)(1, "value"), await scheduler.wait(1)];`,
   "aborted timers": `
     const controller = new AbortController();

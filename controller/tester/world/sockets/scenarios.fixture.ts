@@ -1,6 +1,7 @@
 /**
  * Bodies of asynchronous functions whose results must be the same on simulated and on real loopback sockets.
  * No result depends on chunk borders, buffer sizes, durations or the order of events at two different sockets.
+ * They cover what the generated programs in `test/plain-node` do not.
  */
 
 /** The names that the scenarios share. */
@@ -122,51 +123,6 @@ export const scenarios: Readonly<Record<string, string>> = {
     client.on("drain", () => seen.push("drain") && client.end());
     await Promise.all([once(peer.resume(), "close"), once(client, "close")]);
     return [seen, peer.bytesRead];`,
-  "a blocked write when either end is destroyed": `
-    const seen = [];
-    for (const victim of [0, 1]) {
-      const ends = await pair();
-      const closed = next(ends[0].on("error", () => {}), "close");
-      const writes = [write(ends[0], Buffer.alloc(32e6)), write(ends[0], "queued")];
-      await once(ends[1], "readable");
-      ends[victim].destroy();
-      seen.push(await closed, (await Promise.all(writes)).map(Boolean));
-      ends[1].destroy();
-    }
-    return seen;`,
-  "half-close with and without allowHalfOpen": `
-    const seen = [];
-    for (const allowHalfOpen of [true, false]) {
-      const [client, peer] = await pair({ allowHalfOpen });
-      const events = [eventsOf(client.end("question")), eventsOf(peer)];
-      await once(peer, allowHalfOpen ? "end" : "close");
-      seen.push(peer.readyState, await write(peer, "answer"));
-      peer.end();
-      seen.push(await Promise.all(events));
-    }
-    return seen;`,
-  "destroying after a write": `
-    const [client, peer] = await pair();
-    await write(client, "last words");
-    return Promise.all([eventsOf(client.destroy()), eventsOf(peer)]);`,
-  "destroying with unread data": `
-    const [client, peer] = await pair({ pauseOnConnect: true });
-    await write(client, "unread");
-    // Once another connection has been opened and closed, the bytes have arrived.
-    await Promise.all((await pair()).map((each) => eventsOf(each.end())));
-    return Promise.all([eventsOf(client), once(peer.destroy(), "close")]);`,
-  resetAndDestroy: `
-    const [[client, peer], [otherClient, otherPeer]] = [await pair(), await pair()];
-    return Promise.all([client.resetAndDestroy(), peer, otherClient, otherPeer.resetAndDestroy()].map(eventsOf));`,
-  "writing to a closed peer": `
-    const [client, peer] = await pair({}, { allowHalfOpen: true });
-    const events = eventsOf(client);
-    peer.destroy();
-    await once(client, "end");
-    const first = await write(client, "accepted");
-    let error;
-    while (!(error = await write(client, "more"))) await new Promise((resolve) => setTimeout(resolve));
-    return [first, error, await events, await write(client, "late")];`,
   "a refused connection, and a retry with the same socket": `
     const server = net.createServer((peer) => peer.end("welcome"));
     const [openPort, port] = [await listen(server), await closedPort()];
@@ -254,11 +210,6 @@ export const scenarios: Readonly<Record<string, string>> = {
     // A delay can only lengthen this time. Without the restart it would be 20 ms.
     const postponed = performance.now() - writeMs > 25;
     return [postponed, await Promise.all([client.setTimeout(0).end(), peer].map(eventsOf))];`,
-  "data that is read after the peer has closed": `
-    const [client, peer] = await pair({ pauseOnConnect: true });
-    await write(client, "kept");
-    await once(client.destroy(), "close");
-    return [peer.isPaused(), peer.bytesRead, peer.readyState, await eventsOf(peer.resume())];`,
   "asynchronous context": `
     const [storage, seen] = [new AsyncLocalStorage(), {}];
     const note = (name) => () => { seen[name] = storage.getStore() ?? "none"; };

@@ -189,7 +189,11 @@ describe("datagrams", () => {
   });
 
   test("only a connected socket learns of a closed port", () => {
-    const seen = [null, places.n2].map((remote) => send(new Machines().call("n1", "associate", { remote }), "a").run().seen("n1"));
+    const seen = [null, places.n2].map((remote) =>
+      send(new Machines().call("n1", "associate", { remote }), "a")
+        .run()
+        .seen("n1"),
+    );
     expect(seen).toEqual([[], ["ECONNREFUSED"]]);
   });
 });

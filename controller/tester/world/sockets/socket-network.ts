@@ -221,11 +221,17 @@ export class SocketNetwork {
   }
 
   /** Of sockets that share a port, the latest one gets all, as in Linux. */
-  #listenerAt(node: string, protocol: Listening["protocol"], { address, port }: Place, sender: Place): Listener | undefined {
+  #listenerAt(
+    node: string,
+    protocol: Listening["protocol"],
+    { address, port }: Place,
+    sender: Place,
+  ): Listener | undefined {
     const process = this.#processOf(node);
     const onPort = [...process.listeners].filter(([, each]) => each.protocol === protocol && each.port === port);
     const found = onPort.findLast(
-      ([id, { addresses }]) => addresses.includes(address) && isSamePlace(process.associations.get(id) ?? sender, sender),
+      ([id, { addresses }]) =>
+        addresses.includes(address) && isSamePlace(process.associations.get(id) ?? sender, sender),
     );
     if (found !== undefined) return { process, id: found[0] };
     const [[, other] = []] = onPort;

@@ -1,0 +1,81 @@
+/** Imitates future versions of Node, with changes that bypass the preload. A correct program must never be blamed for those. */
+
+import { join } from "node:path";
+import { afterEach, expect, test, vi } from "vitest";
+import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
+import { model } from "./batch.fixture.ts";
+
+const { folder, run, write } = createModelRuns();
+
+afterEach(() => vi.unstubAllEnvs());
+
+/** A change keeps the native functions from before the preload in `native`. */
+const imitation = (change: string) => `
+  const fs = require("node:fs");
+  process.noDeprecation = true;
+  Object.defineProperty(process.versions, "node", { value: "99.0.0" });
+  const native = { ...process.binding("fs") };
+  ${change}`;
+
+const programs = {
+  server: `
+    require("node:http").createServer((_request, response) => response.end()).listen(process.env.PORT);`,
+  node: `
+    require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
+      const { src, dest, body } = JSON.parse(line);
+      const answer = { type: body.type + "_ok", in_reply_to: body.msg_id, echo: body.echo };
+      console.log(JSON.stringify({ src: dest, dest: src, body: answer }));
+    });`,
+};
+
+async function testWith(change: string | null, kind: keyof typeof programs = "server") {
+  write("model.mjs", model);
+  write("program.cjs", programs[kind]);
+  write("imitation.cjs", change === null ? "" : imitation(change));
+  vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(join(folder, "imitation.cjs"))}`);
+  const workload = kind === "server" ? "--model model.mjs" : "-w echo";
+  const { out } = await run(`test --json ${workload} --node-count 1 --time-limit 1 -- node program.cjs`);
+  return JSON.parse(out);
+}
+
+test.each([
+  ["the Node that runs this test", null],
+  ["an unknown version that behaves like this one", ""],
+])("%s keeps virtual time", async (_name, change) => {
+  expect(await testWith(change)).toMatchObject({ verdict: "valid", time: "virtual" });
+});
+
+const nativeFlush = "fs.fsyncSync = (descriptor) => native.fsync(descriptor);";
+
+test.each([
+  ["fs.fsyncSync", nativeFlush],
+  ["fs.fdatasync", "fs.fdatasync = (descriptor, done) => process.nextTick(done, native.fdatasync(descriptor));"],
+  [
+    "FileHandle.sync",
+    `const { open } = fs.promises;
+    fs.promises.open = async (...args) => Object.assign(await open(...args), { async sync() { native.fsync(this.fd); } });`,
+  ],
+  ["fs.writeFileSync", "fs.writeFileSync = (path, text) => native.writeFileUtf8(path, text, 0o1101, 0o666);"],
+  [
+    "a buffer that is written to a socket",
+    `const { TCP } = process.binding("tcp_wrap");
+    Object.defineProperty(TCP.prototype, "writeBuffer", { value: TCP.prototype.writeBuffer, configurable: true });
+    const { defineProperty } = Object;
+    Object.defineProperty = (owner, name, ...rest) =>
+      owner === TCP.prototype && name === "writeBuffer" ? owner : defineProperty(owner, name, ...rest);`,
+  ],
+  [
+    "a TCP connection",
+    `const { binding } = process;
+    process.binding = (name) => (name === "tcp_wrap" ? { constants: {} } : binding(name));`,
+  ],
+])("a Node in which the preload misses %s runs a server in real time", async (missed, change) => {
+  const result = await testWith(change);
+  expect(result).toMatchObject({ verdict: "valid", time: "real" });
+  expect(JSON.stringify(result)).toContain(`runs in Node.js 99.0.0, in which Adrift cannot follow ${missed}.`);
+});
+
+test("the same holds for a program that reads messages", async () => {
+  expect(await testWith("", "node")).toMatchObject({ verdict: "valid", time: "virtual" });
+  expect(await testWith(nativeFlush, "node")).toMatchObject({ verdict: "valid", time: "real" });
+});
