@@ -1,8 +1,8 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
-import { testedMajors } from "../device/program/virtual-time/untested/index.cjs";
 import { folderOf, modules } from "../scripts/lint/modules.ts";
 import { temporaryFolder } from "./folders.fixture.ts";
 import { groups } from "./groups.ts";
@@ -72,6 +72,7 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
   });
 
   test("virtual time is compared with plain Node on exactly the versions that the preload takes for tested", () => {
+    const { testedMajors } = createRequire(import.meta.url)("../device/program/virtual-time/untested/index.cjs");
     const versionsOf = (part: string) =>
       withParts(`tests() { [[ $* == *untested-node ]] || echo "\${2%%.*}"; }; run_part ${part}`)
         .stdout.trim()

@@ -47,6 +47,7 @@ const directWriters = [
   "device/program/virtual-time/bench.cjs",
   "device/program/virtual-time/former.cjs",
   "device/program/virtual-time/turns.cjs",
+  "device/program/virtual-time/untested/main.cjs",
   // Its output goes to a node's log.
   "controller/tester/clients/http/adapter-server.ts",
   "controller/bench/agents/agent-process.ts",
