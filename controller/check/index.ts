@@ -16,7 +16,14 @@ export {
   type ModelCheckOptions,
   type ModelVerdict,
 } from "./own-model/check-model.ts";
-export { type Call, type Growth, type Model, ModelError, type Transition } from "./own-model/model.ts";
+export {
+  type Call,
+  type Growth,
+  type GrowthDeclaration,
+  type Model,
+  ModelError,
+  type Transition,
+} from "./own-model/model.ts";
 export { createRecorder, type Recorder, type RecorderOptions } from "./own-model/recorder.ts";
 export { type Progress, progressOf, type Recovery, recoveryAfter } from "./progress.ts";
 export { fifoQueue, type QueueInput } from "./queue/model.ts";

@@ -137,7 +137,8 @@ const growthDeclared =
   "dropped each order whose state had outgrown a later answer.";
 const limitAdvice =
   "Try fewer concurrent or unanswered calls, a higher time limit, or a model with a partition or stateKey.";
-const growthAdvice = 'If no call removes anything, declare that in the model, as in grows: "at the end" for a list.';
+const growthAdvice =
+  'If no call removes anything, declare that in the model, as in grows: { where: "at the end", isRead } for a list.';
 /** How many steps may be spent on checking that `stateKey` has hidden no order. */
 const recheckStepsMax = 100_000;
 

@@ -14,7 +14,7 @@ export function canGrowInto(small: unknown, large: unknown, growth: Growth): boo
     return Object.entries(small).every(([name, part]) => canGrowInto(part, large[name], growth));
   }
   if (isKeyed(small) && isKeyed(large)) return canGrowInto(fieldsOf(small), fieldsOf(large), growth);
-  return isSame(small, large);
+  return matches(small, large);
 }
 
 /** Equal for values that differ only in the order of their elements. */
@@ -25,17 +25,38 @@ export function unorderedText(value: unknown): string {
 }
 
 function isPartOf(small: ArrayLike<unknown>, large: ArrayLike<unknown>, growth: Growth): boolean {
-  const from = growth === "at the start" ? Math.max(0, large.length - small.length) : 0;
-  let found = 0;
-  for (let at = from; at < large.length && found < small.length; at += 1) {
-    if (isSame(small[found], large[at])) found += 1;
-    else if (growth === "at the end" || growth === "at the start") return false;
-  }
-  return found === small.length;
+  if (small.length > large.length) return false;
+  if (growth === "unordered" || growth === "anywhere") return hasAll(large, small);
+  const from = growth === "at the start" ? large.length - small.length : 0;
+  for (let at = 0; at < small.length; at += 1) if (!matches(small[at], large[from + at])) return false;
+  return true;
 }
 
-function isSame(one: unknown, other: unknown): boolean {
-  return one === other || outputText(one) === outputText(other);
+/** In any order, since a model may accept the elements of a set in any. */
+function hasAll(large: ArrayLike<unknown>, small: ArrayLike<unknown>): boolean {
+  const left = new Map<string, number>();
+  for (const text of Array.from(large, outputText)) left.set(text, (left.get(text) ?? 0) + 1);
+  return Array.from(small).every((element) => {
+    const text = outputText(element);
+    const count = left.get(text) ?? 0;
+    left.set(text, count - 1);
+    return count > 0 || (mayOmit(element) && Array.from(large).some((other) => matches(element, other)));
+  });
+}
+
+/** Whether two values are equal, except where the first omits what a model cannot predict, such as an element's timestamp. */
+function matches(given: unknown, whole: unknown): boolean {
+  if (given === whole || given === undefined || given === null) return true;
+  if (isPlain(given) && isPlain(whole))
+    return Object.entries(given).every(([name, part]) => matches(part, whole[name]));
+  if (Array.isArray(given) && Array.isArray(whole)) {
+    return given.length === whole.length && given.every((part, at) => matches(part, whole[at]));
+  }
+  return outputText(given) === outputText(whole);
+}
+
+function mayOmit(value: unknown): boolean {
+  return value === undefined || typeof value === "object";
 }
 
 function isNumeric(value: unknown): value is number | bigint {

@@ -11,7 +11,8 @@ import { breadthFirst } from "./searches.ts";
 
 /** Counted work is the same on every machine. These steps take a few seconds at most. */
 const check = (model, calls) => checkModel(model, calls, { nowMs: () => 0, limits: { configurationsMax: 150_000 } });
-const declared = (name) => ({ ...growing[name].model, grows: growthOf[name] });
+const declaration = (where) => where && { where, isRead: ({ type }) => type === "read" };
+const declared = (name) => ({ ...growing[name].model, grows: declaration(growthOf[name]) });
 const shape = { calls: 200, unanswered: 40, seed: 2 };
 
 it.each(Object.entries({ ...growing, ...changing }))("a correct %s with 40 unanswered calls is valid", (_, subject) => {
@@ -50,12 +51,15 @@ it("a list whose last read swaps two elements is invalid", () => {
 
 it("without the declaration, a lost element gives no verdict, and the advice names it", () => {
   const { verdict, reason } = check(growing.list.model, historyOf(growing.list, { ...shape, lostAfter: 0.8 }));
-  expect([verdict, reason]).toEqual(["unknown", expect.stringContaining('grows: "at the end"')]);
+  expect([verdict, reason]).toEqual(["unknown", expect.stringContaining('grows: { where: "at the end"')]);
 });
 
-it("a misspelt declaration is refused", () => {
-  expect(() => check({ ...growing.list.model, grows: true }, [])).toThrow('grows must be one of "at the end"');
-});
+it.each([true, "at the end", { where: "at the end" }, declaration("last")])(
+  "the declaration %j is refused",
+  (grows) => {
+    expect(() => check({ ...growing.list.model, grows }, [])).toThrow('isRead, and as where one of "at the end"');
+  },
+);
 
 it("a list that seems to grow, but replaces its last element in one order, is not invalid", () => {
   const step = (items, { type, item, replaces }) =>
@@ -76,12 +80,12 @@ it("a list that seems to grow, but replaces its last element in one order, is no
 const sorted = (items) => items.toSorted((one, other) => one - other);
 const append = (items, item) => [...items, item];
 
-it("a model that accepts a read in any order is not taken for a list that has outgrown it", () => {
+it.each(["unordered", "anywhere"])("a list that grows %s may accept a read in any order", (where) => {
   const step = (items, { type, item }, seen) =>
     type === "add"
       ? { state: append(items, item) }
       : { state: items, output: seen && String(sorted(seen)) === String(sorted(items)) ? seen : items };
-  const model = { initial: [], step, grows: "at the end" };
+  const model = { initial: [], step, grows: declaration(where) };
   const calls = [
     { input: { type: "add", item: 1 }, start: 0, end: 1 },
     ...[2, 3, 4].map((item) => ({ input: { type: "add", item }, start: item })),
@@ -98,12 +102,77 @@ it("a model that copies only the answer to an addition may still declare its gro
     { input: { type: "add", item: 1 }, output: "a random id", start: 0, end: 1 },
     { input: { type: "read" }, output: [], start: 2, end: 3 },
   ];
-  expect(claimsNoOrder({ initial: [], step, grows: "at the end" }, calls)).toBe(true);
+  expect(claimsNoOrder({ initial: [], step, grows: declaration("at the end") }, calls)).toBe(true);
 });
+
+it.each(["at the end", "unordered"])(
+  "a list that grows %s may copy a part of each element from the answer",
+  (where) => {
+    const step = (items, { type, item }, seen) =>
+      type === "add"
+        ? { state: append(items, item) }
+        : { state: items, output: items.map((each, at) => ({ item: each, time: seen?.[at]?.time })) };
+    const callsWith = (second) => [
+      { input: { type: "add", item: 1 }, start: 0, end: 1 },
+      { input: { type: "add", item: 2 }, start: 2 },
+      { input: { type: "read" }, output: [1, second].map((item) => ({ item, time: 10 * item })), start: 3, end: 4 },
+    ];
+    const model = { initial: [], step, grows: declaration(where) };
+    expect([claimsNoOrder(model, callsWith(2)), claimsNoOrder(model, callsWith(3))]).toEqual([false, true]);
+  },
+);
+
+it("a conditional write that changes nothing in most states is not taken for a read", () => {
+  const step = (items, { type, item, match }) => {
+    if (type === "read") return { state: items, output: items };
+    const isAllowed = match === undefined || match === items.join();
+    return { state: isAllowed ? append(items, item) : items, output: isAllowed };
+  };
+  const calls = [
+    ...Array.from({ length: 9 }, (_, item) => ({ input: { type: "add", item }, start: item })),
+    { input: { type: "add", item: 99, match: "7,2,8,0,5" }, output: true, start: 20, end: 21 },
+    { input: { type: "read" }, output: [7, 2, 8, 0, 5, 99], start: 22, end: 23 },
+  ];
+  expect(check({ initial: [], step, grows: declaration("at the end") }, calls).verdict).toBe("valid");
+});
+
+it("a declaration that the longest order refutes proves nothing", () => {
+  // A read may always return an empty list, so its answers do not only grow.
+  const step = (items, { type, item }, seen) =>
+    type === "add" ? { state: append(items, item) } : { state: items, output: seen?.length === 0 ? seen : items };
+  const read = (output, start) => ({ input: { type: "read" }, output, start, end: start + 1 });
+  const calls = [
+    { input: { type: "add", item: 1 }, start: 0, end: 1 },
+    { input: { type: "add", item: 2 }, start: 2 },
+    read([], 3),
+    read([1, 2], 5),
+  ];
+  const model = { initial: [], step, grows: declaration("at the end") };
+  expect([claimsNoOrder(model, calls), hasNoOrder(model, calls)]).toEqual([false, false]);
+});
+
+const appendIfLength = (items, item) => (items.length === item % 4 ? append(items, item) : items);
+const appendIfLast = (items, item) => (items.at(-1) % 2 === item % 2 ? append(items, 7) : items);
+const addIfAbsent = (items, item) => (items.includes(item) ? items : append(items, item));
 
 /** Each has the calls that change its state, and what a read shows. Those without `grows` often look as if they only grew. */
 const small = {
   list: { initial: [], changes: [append], grows: "at the end" },
+  "list with silent conditions": { initial: [], changes: [append, appendIfLength, appendIfLast], grows: "at the end" },
+  "list with answered conditions": {
+    initial: [],
+    changes: [append, appendIfLength, appendIfLast],
+    answersChanges: true,
+    grows: "at the end",
+  },
+  "set with conditions": { initial: [], changes: [addIfAbsent, appendIfLength], show: sorted, grows: "anywhere" },
+  "set that answers whether it grew": {
+    initial: [],
+    changes: [addIfAbsent],
+    show: sorted,
+    answersChanges: true,
+    grows: "unordered",
+  },
   "list, declared loosely": { initial: [], changes: [append], grows: "anywhere" },
   "sorted list": { initial: [], changes: [append], show: sorted, grows: "unordered" },
   "length of a list": { initial: [], changes: [append], show: ({ length }) => length, grows: "unordered" },
@@ -123,11 +192,14 @@ const small = {
   "counter with decrements": { initial: 0, changes: [(sum, item) => sum + item, (sum) => Math.max(0, sum - 1)] },
 };
 
-function smallCase({ initial, changes, grows, show = (state) => state }, seed) {
-  const step = (state, { type, item }) =>
-    type === "add" ? { state: changes[item % changes.length](state, item >> 1) } : { state, output: show(state) };
+function smallCase({ initial, changes, grows, answersChanges = false, show = (state) => state }, seed) {
+  const step = (state, { type, item }) => {
+    if (type === "read") return { state, output: show(state) };
+    const next = changes[item % changes.length](state, item >> 1);
+    return { state: next, output: answersChanges ? next !== state : undefined };
+  };
   const request = (random) => (random.chance(2, 3) ? { type: "add", item: random.between(2, 12) } : { type: "read" });
-  const model = { initial, step, grows };
+  const model = { initial, step, grows: declaration(grows) };
   const lostAfter = createRandom(seed).pick([0, 0.4, 1]);
   return { model, calls: historyOf({ model, request }, { calls: 8, unanswered: 3, seed, lostAfter }) };
 }

@@ -6,7 +6,8 @@
  * at its end, so only [3] is followed, and then only [3, 1].
  *
  * An order that this search finds is verified like any other, so it may assume each kind of growth for any model. That it finds none
- * proves something only if the model declares its growth: no sample of steps shows that a model never removes anything.
+ * proves something only if the model declares its growth and names its reads: no sample of steps shows that a model never removes
+ * anything, or that a call never writes.
  */
 
 import type { Budget } from "../linearizability/budget.ts";
@@ -20,7 +21,7 @@ import { Orders, type Prefix, reachOf } from "./orders.ts";
 const prefixesPerCall = 100;
 
 /**
- * Searches for an order up to the first read at or after the dead end of `orders.farthest`. Pauses often.
+ * Searches for an order up to the dead end of `orders.farthest`, or up to the first declared read from there on. Pauses often.
  *
  * @returns that order; `outgrown` if the declared growth leaves none; otherwise `null`
  */
@@ -31,19 +32,21 @@ export function* searchByGrowth<State, Input, Output>(
 ): Generator<void, Prefix<State, Input, Output> | "outgrown" | null, void> {
   const { answered, unanswered, farthest } = orders;
   const ahead = answered.filter(({ end }) => end >= reachOf(farthest)).sort((one, other) => one.end - other.end);
-  const goal = ahead.find((call) => isRead(model, farthest.state, call)) ?? ahead[0];
+  const declaredRead = ahead.find((call) => model.isRead(call));
+  const goal = declaredRead ?? ahead[0];
   // A state that is not data cannot be seen to grow.
   if (goal === undefined || farthest.state.text === null) return null;
   const calls = [...answered, ...unanswered].filter(({ start }) => start < goal.end);
   calls.sort((one, other) => one.start - other.start);
   for (const growth of model.grows === undefined ? growths : [model.grows]) {
-    const attempt = new Attempt(model, calls, goal, growth, budget).run();
+    const attempt = new Attempt(model, calls, goal, growth, budget);
+    const steps = attempt.run();
     // Some of its steps are in no real order, so the model need not be prepared for them.
-    let next = unlessModelFails(() => attempt.next());
-    for (; next?.done === false; next = unlessModelFails(() => attempt.next())) yield;
+    let next = unlessModelFails(() => steps.next());
+    for (; next?.done === false; next = unlessModelFails(() => steps.next())) yield;
     const conclusion = next?.value ?? null;
     if (conclusion === "outgrown") {
-      if (growth === model.grows && !inspectsAnswer(model, farthest.state, goal)) return conclusion;
+      if (goal === declaredRead && unlessModelFails(() => attempt.holdsIn(farthest)) === true) return conclusion;
     } else if (conclusion !== null) return retraced(conclusion, orders);
   }
   return null;
@@ -118,11 +121,23 @@ class Attempt<State, Input, Output> {
         if (next.call === this.#goal) return next;
         const after = next.state === prefix.state ? before : this.#sight(next.state, read);
         if (!this.#grows(before, after)) return null;
-        if (next.call === read || canGrowInto(after.outputs[0], read.output.value, this.#growth)) stack.push(next);
+        if (next.call === read || this.#mayLeadTo(after, read)) stack.push(next);
       }
       yield;
     }
     return "outgrown";
+  }
+
+  /** Whether an order agrees with the growth. A declaration that it refutes proves nothing, as when a 404 precedes the first list. */
+  holdsIn(order: Prefix<State, Input, Output>): boolean {
+    let after = this.#sight(order.state, this.#goal);
+    for (let step = order; step.before !== null; step = step.before) {
+      const before = this.#sight(step.before.state, this.#goal);
+      if (!this.#grows(before, after)) return false;
+      if (step.call !== null && this.#reads.has(step.call) && !this.#mayLeadTo(before, step.call)) return false;
+      after = before;
+    }
+    return true;
   }
 
   /** A read that is still to come after the prefix. */
@@ -133,7 +148,11 @@ class Attempt<State, Input, Output> {
 
   #sight(state: KeyedState<State>, read: TimedCall<Input, Output>): Sight<State> {
     this.#budget.take();
-    return { state, outputs: this.#model.outputsOf(state, read) };
+    return { state, outputs: this.#model.outputsOf(state, withoutAnswer(read)) };
+  }
+
+  #mayLeadTo({ outputs }: Sight<State>, read: TimedCall<Input, Output>): boolean {
+    return canGrowInto(outputs[0], read.output.value, this.#growth);
   }
 
   #grows(before: Sight<State>, after: Sight<State>): boolean {
@@ -150,30 +169,7 @@ class Attempt<State, Input, Output> {
 /** A state, and the right outputs of a read in it. */
 type Sight<State> = { readonly state: KeyedState<State>; readonly outputs: readonly unknown[] };
 
-function isRead<State, Input, Output>(
-  model: GuardedModel<State, Input, Output>,
-  state: KeyedState<State>,
-  call: TimedCall<Input, Output>,
-): boolean {
-  const states = unlessModelFails(() => model.statesAfter(state, withoutAnswer(call)));
-  return call.output.value !== undefined && states?.every(({ key }) => key === state.key) === true;
-}
-
-/** A step that looks at `seen` may accept an answer that its own output cannot grow into, such as the same elements in another order. */
-function inspectsAnswer<State, Input, Output>(
-  model: GuardedModel<State, Input, Output>,
-  state: KeyedState<State>,
-  read: TimedCall<Input, Output>,
-): boolean {
-  if (read.output.value === undefined || read.output.value === null) return false;
-  const refuse = (): never => {
-    throw new Error("The step has inspected the answer.");
-  };
-  const sealed: Output = new Proxy(Object(read.output.value), { get: refuse, has: refuse, ownKeys: refuse });
-  return unlessModelFails(() => model.outputsOf(state, { ...read, output: { value: sealed, text: null } })) === null;
-}
-
-/** The call without its answer, so that it shows all its possible effects. */
+/** A step that gets no `seen` cannot mix a later answer into what a state shows. */
 function withoutAnswer<Input, Output>(call: TimedCall<Input, Output>): TimedCall<Input, Output> {
   return { ...call, answer: null, output: { value: undefined, text: null } };
 }

@@ -22,10 +22,16 @@ export function requireModel(model: unknown): asserts model is Model<unknown, un
     if (!functionNames.includes(name)) throw new ModelError(`The model has the field "${excerpt(name)}". ${shape}`);
     if (typeof field !== "function") throw new ModelError(`The model's ${name} must be a function.`);
   }
-  if (model["grows"] !== undefined && !growths.some((growth) => growth === model["grows"])) {
-    throw new ModelError(`The model's grows must be one of "${growths.join('", "')}".`);
+  if (model["grows"] !== undefined && !isGrowthDeclaration(model["grows"])) {
+    throw new ModelError(
+      `The model's grows must have a function isRead, and as where one of "${growths.join('", "')}".`,
+    );
   }
   if (typeof model["initial"] === "function") throw new ModelError("The model's initial is a state, not a function.");
+}
+
+function isGrowthDeclaration(value: unknown): boolean {
+  return isPlain(value) && growths.some((growth) => growth === value["where"]) && typeof value["isRead"] === "function";
 }
 
 /** The functions of a model. Each throws `ModelError`. */
@@ -38,7 +44,7 @@ export class GuardedModel<State, Input, Output> {
 
   constructor(model: Model<State, Input, Output>) {
     this.#model = model;
-    this.grows = model.grows;
+    this.grows = model.grows?.where;
     this.initial = this.#keyed(model.initial);
   }
 
@@ -63,6 +69,13 @@ export class GuardedModel<State, Input, Output> {
   /** All right outputs of a call. */
   outputsOf(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly (Output | undefined)[] {
     return this.#step(state, call).map(({ output }) => output);
+  }
+
+  /** Whether the model's `grows` names the call as a read. */
+  isRead({ input, name }: TimedCall<Input, Output>): boolean {
+    const { grows } = this.#model;
+    const where = (): string => `for ${name}, ${excerpt(input.text ?? "", 100)}`;
+    return grows !== undefined && Boolean(run("isRead", where, { input }, () => grows.isRead(input.value)));
   }
 
   /** `null` without a partition. */

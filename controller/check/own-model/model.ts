@@ -28,17 +28,24 @@ export type Model<State, Input, Output = unknown> = {
   readonly stateKey?: (state: State) => string | number;
   /** The words for a call in explanations, which add its output. */
   readonly describe?: (input: Input) => string;
-  /**
-   * Declares that no call removes or replaces anything, so that each answer of a read contains the earlier ones. The checker
-   * relies on that, and can then find a violation despite dozens of unanswered calls.
-   */
-  readonly grows?: Growth;
+  /** Declares that the state only grows. The checker relies on that, and can then find a violation despite dozens of unanswered calls. */
+  readonly grows?: GrowthDeclaration<Input>;
+};
+
+/** No call removes or replaces anything, so each right answer to a read contains all earlier ones to the same input. */
+export type GrowthDeclaration<Input> = {
+  readonly where: Growth;
+  /** Whether a call is such a read. Without `seen`, its `step` must give a right answer, or leave out the parts that it cannot predict. */
+  readonly isRead: (input: Input) => boolean;
 };
 
 /** The values of `Growth`. */
 export const growths = ["at the end", "at the start", "unordered", "anywhere"] as const;
 
-/** Where lists and strings gain elements; numbers only rise. `unordered`: no answer shows the order of the additions, as in a set or a sum. */
+/**
+ * Where lists and strings gain elements; numbers only rise. `unordered` also declares that calls commute, as in a set or a sum:
+ * what a write adds does not depend on the others.
+ */
 export type Growth = (typeof growths)[number];
 
 /** One right outcome of a call. */
