@@ -118,6 +118,39 @@ test("two stores that never exchange their writes are refuted by a few transacti
   expect(Math.max(...found.map(({ shown }) => shown.length))).toBeLessThan(10);
 });
 
+describe("the inference of the order of writes", () => {
+  function verdictOn(all: readonly Step[][]) {
+    const history = all.map((steps, at): Transaction => {
+      return { steps, outcome: "ok", process: String(at), invokedAt: 2 * at, completedAt: 2 * at + 1 };
+    });
+    return checkIsolation(history, { data: "registers", models: ["serializable"], writesFollowReads: false }).verdict;
+  }
+  const read = (key: string | number): Step => ["r", key, 1];
+  const write = (key: string | number, value = 1): Step => ["w", key, value];
+  /** Each transaction reads the key that the one before it wrote. */
+  const chain = (from: number, length: number) =>
+    Array.from({ length }, (_, at) => [read(from + at), write(from + at + 1)]);
+
+  test("finds a distant stale read, however many unrelated transactions follow", () => {
+    const [first, second] = [
+      [write("x"), write(0)],
+      [read(8), write("x", 2), write(9)],
+    ];
+    const stale = [first, ...chain(0, 8), second, ...chain(9, 9), [read(18), read("x")]];
+    const unrelated = Array.from({ length: 45_000 }, (_, at) => [write(100 + at)]);
+    expect([verdictOn(stale), verdictOn([...stale, ...unrelated])]).toEqual(["invalid", "invalid"]);
+  });
+
+  test("gives no verdict if it reaches its limit", () => {
+    // The order at each key follows from that at the key before it, so each round finds only one.
+    const historyOf = (length: number) => {
+      const overwrites = Array.from({ length }, (_, key) => write(key, 2));
+      return [...chain(0, length).reverse(), [write(0), write("x")], [read("x"), ...overwrites]];
+    };
+    expect([verdictOn(historyOf(100)), verdictOn(historyOf(400))]).toEqual(["valid", "unknown"]);
+  });
+});
+
 describe.each(["lists", "registers"] as const)("on simulated %s", (data) => {
   const numRuns = inject("isThorough") ? 2_000 : 80;
   const models = fc.constantFrom(...consistencyModels);

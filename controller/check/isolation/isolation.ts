@@ -37,10 +37,12 @@ export function checkIsolation<Each extends Transaction>(history: readonly Each[
   const versions = new Versions(transactions, demands.data);
   const undecided = obstacleOf(versions);
   if (undecided !== null) return { name, verdict: "unknown", reason: undecided, shown: [] };
+  const unfinished: ConsistencyModel[] = [];
   for (const model of demands.models) {
     const find = (some: Versions) => findAnomaly(some, levelOf(model), demands.writesFollowReads);
     const found = find(versions);
-    if (found === null) continue;
+    if (found === "unfinished") unfinished.push(model);
+    if (found === null || found === "unfinished") continue;
     const anomaly = shrunk(found, transactions, demands.data, find);
     const involved = new Set(anomaly.transactions);
     const shown = transactions.filter((each) => involved.has(each));
@@ -49,9 +51,14 @@ export function checkIsolation<Each extends Transaction>(history: readonly Each[
     const reason = `Anomaly ${anomaly.name} (${legend}): ${anomaly.explain((each) => `T${numbers.get(each)}`)}`;
     return { name: model, verdict: "invalid", reason, shown, about: anomaly.about };
   }
+  if (unfinished.length > 0) return { name: listed(unfinished), verdict: "unknown", reason: limitReached, shown: [] };
   const reason = `No forbidden anomaly was found among ${count(versions.footprints.size, "committed transaction")}.`;
   return { name, verdict: "valid", reason, shown: [] };
 }
+
+const limitReached =
+  "The search for the order of writes reached its limit before it found an anomaly. Record a shorter history, or use lists, " +
+  "whose reads show that order.";
 
 /** Why there can be no verdict; `null` if there can. */
 function obstacleOf({ ambiguous, footprints }: Versions): string | null {
@@ -64,7 +71,7 @@ function obstacleOf({ ambiguous, footprints }: Versions): string | null {
   );
 }
 
-function findAnomaly(versions: Versions, level: Level, writesFollowReads: boolean): Anomaly | null {
+function findAnomaly(versions: Versions, level: Level, writesFollowReads: boolean): Anomaly | "unfinished" | null {
   for (const [name, isolation] of readAnomalies) {
     const anomaly = versions.anomalies.get(name);
     if (anomaly !== undefined && isAtLeast(level, isolation)) return anomaly;
@@ -73,7 +80,7 @@ function findAnomaly(versions: Versions, level: Level, writesFollowReads: boolea
   const cycle = dependencies.cycle();
   if (cycle === null) {
     const inferred = isAtLeast(level, "snapshot") ? cycleByInference(versions, dependencies, level) : null;
-    return inferred === null ? null : anomalyOfCycle(inferred);
+    return inferred === null || inferred === "unfinished" ? inferred : anomalyOfCycle(inferred);
   }
   // A cycle that a weaker level forbids too is the more serious one.
   for (const weaker of weakerLevels(level)) {

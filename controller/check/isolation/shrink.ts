@@ -16,7 +16,7 @@ export function shrunk(
   anomaly: Anomaly,
   history: readonly Transaction[],
   data: Data,
-  find: (versions: Versions) => Anomaly | null,
+  find: (versions: Versions) => Anomaly | "unfinished" | null,
 ): Anomaly {
   const involved = new Set(anomaly.transactions);
   if (involved.size < shrunkCount.min || involved.size > shrunkCount.max) return anomaly;
@@ -26,7 +26,7 @@ export function shrunk(
     const rest = kept.filter((each) => each !== candidate);
     const copies = alone(rest, data);
     const found = find(new Versions([...copies.values()], data));
-    if (found === null) continue;
+    if (found === null || found === "unfinished") continue;
     const originals = new Map(Array.from(copies, ([original, copy]) => [copy, original]));
     const originalOf = (copy: Transaction) => originals.get(copy) ?? copy;
     smallest = {

@@ -11,28 +11,34 @@ import type { Level } from "./levels.ts";
 import type { Transaction } from "./transaction.ts";
 import type { Footprint, Key, Version, Versions } from "./versions.ts";
 
-/** How many edges the searches may follow in total, and from one transaction. The first round always takes place. */
-const stepsMax = 500_000;
+/** How many edges a search follows from one transaction. */
 const stepsEach = { min: 6, max: 192 };
+/** How many all searches may follow. It grows with the history, so that unrelated transactions cannot hide an anomaly. */
+const stepsMax = { base: 5_000_000, perTransaction: 64 * stepsEach.max };
 
 /** How many concurrent versions real time puts directly before another. */
 const predecessorsMax = 16;
 
-/** Adds inferred orders to `dependencies` until they form a cycle, which is returned, or until no more are found. */
+/**
+ * Adds inferred orders to `dependencies` until they form a cycle.
+ *
+ * @returns that cycle; `null` if no more orders are found; `unfinished` if the limit of steps is reached first
+ */
 export function cycleByInference(
   versions: Versions,
   dependencies: Dependencies,
   { order }: Level,
-): readonly Dependency[] | null {
+): readonly Dependency[] | "unfinished" | null {
   const { footprints, keys } = versions;
+  const budget = stepsMax.base + stepsMax.perTransaction * footprints.size;
   if (order !== "none") inferFromProcesses(footprints, dependencies);
   if (order === "realtime") for (const key of keys.values()) inferFromRealTime(key, footprints, dependencies);
   // The searches deepen round by round, since short reasons make a better explanation.
   for (let steps = stepsEach.min, spent = 0; ; steps = Math.min(steps * 2, stepsEach.max)) {
     const cycle = dependencies.cycle();
-    const isFirst = spent === 0;
+    if (cycle !== null) return cycle;
     spent += steps * footprints.size;
-    if (cycle !== null || (spent > stepsMax && !isFirst)) return cycle;
+    if (spent > budget) return "unfinished";
     let added = 0;
     for (const [writer, span] of dependencies.spans) {
       added += inferFromPaths(writer, span, steps, footprints, dependencies);
