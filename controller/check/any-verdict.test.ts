@@ -66,6 +66,27 @@ describe("what cannot be checked is never valid", () => {
     await expect(verdictOn(inTurn(steps), question)).rejects.toThrow(message);
   });
 
+  it.each([
+    ["counter", "add 1; read nil → :fail", "unknown"],
+    ["bank", "transfer {:from 0 :to 1 :amount 1}; read nil → :info", "unknown"],
+    ["counter", "add [:a 1]; add [:b 1]; read [:b nil] → :fail", "unknown"],
+    ["counter", "add [:a 1]; add [:b 1]; read [:b nil] → [:b 1]", "valid"],
+  ])("a %s needs a successful read of some key: %s is %s", async (model, steps, verdict) => {
+    expect(await verdictOn(inTurn(steps), { model })).toMatchObject({ verdict });
+  });
+
+  it.each([
+    ["cas-register", "write [1 2]; write [3 4]; read [1 2]", "unknown"],
+    ["cas-register", "write [1 2]; write [3 4]; read [3 4]", "valid"],
+    ["cas-register", "write [1 2]; write [1 4]; read [1 2]", "invalid"],
+    ["cas-register", "write [1 2]; write [3 4]; cas [1 [2 5]]; read [3 4]", "valid"],
+    ["counter", "add [1 2]; add [3 4]; read [1 2]", "valid"],
+    ["fifo-queue", "enqueue [1 2]; enqueue [3 4]; dequeue [3 4]", "unknown"],
+    ["fifo-queue", "enqueue [1 2]; enqueue [3 4]; dequeue [3 nil] → [3 4]", "valid"],
+  ])("pairs may be keys or values of a %s, and both readings must agree: %s is %s", async (model, steps, verdict) => {
+    expect(await verdictOn(inTurn(steps), { model })).toMatchObject({ verdict });
+  });
+
   it.each(["", "[]", "; nothing", ":nemesis :info :start nil"])("%j has no operations", async (text) => {
     expect(await verdictOn(text)).toMatchObject({
       verdict: "unknown",

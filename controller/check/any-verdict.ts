@@ -14,7 +14,7 @@ import { withInitialValue } from "./initial-value.ts";
 import { notesOnInitialValue, suspectedValues } from "./initial-value-note.ts";
 import { ChoiceError, inferModel, modelNamed, requireConsistencyModels, requireRegisters } from "./jepsen/choice.ts";
 import { type JepsenOperation, OperationError } from "./jepsen/event.ts";
-import { withKeys } from "./jepsen/keys.ts";
+import { mayBeValues, withKeys } from "./jepsen/keys.ts";
 import type { CountedFinding, Figures, Finding, Model, ModelOptions } from "./jepsen/model.ts";
 import type { JepsenHistory } from "./jepsen/pairing.ts";
 import { checkKeys, diagramOfFinding } from "./jepsen/verdict.ts";
@@ -80,9 +80,11 @@ export function judgeAny(
   }
   if (read.format === "history.jsonl") return withEvidence(judgeOwn(read.history, file, question, nowMs));
   try {
-    if (!isQueue) return withEvidence(judgeJepsen(read.history, file, question, nowMs));
-    const history = { ...read.history, operations: withKeys(read.history.operations) };
-    return judgeQueue({ ...read, history }, question, nowMs);
+    return judgeWithKeys(read.history.operations, (operations) => {
+      const history = { ...read.history, operations };
+      if (isQueue) return judgeQueue({ ...read, history }, question, nowMs);
+      return withEvidence(judgeJepsen(history, file, question, nowMs));
+    });
   } catch (error) {
     if (!(error instanceof OperationError)) throw error;
     throw new HistoryError(`${file}, line`, error.operation.invokeLine, error.message);
@@ -92,6 +94,28 @@ export function judgeAny(
 /** The verdict `unknown` without any check. */
 export function undecided(reason: string): AnyVerdict {
   return { ...judge(historyOf([])), verdict: "unknown", reason, checks: [], model: null, notes: [] };
+}
+
+/** Where pairs may be `[key value]` or plain values, a verdict must hold for both readings. */
+function judgeWithKeys(
+  operations: readonly JepsenOperation[],
+  judgeReading: (operations: readonly JepsenOperation[]) => AnyVerdict,
+): AnyVerdict {
+  const keyed = judgeReading(withKeys(operations));
+  if (keyed.verdict === "unknown" || !mayBeValues(operations)) return keyed;
+  let plain: AnyVerdict;
+  try {
+    plain = judgeReading(operations);
+  } catch (error) {
+    // No model accepts the pairs as values.
+    if (error instanceof OperationError || error instanceof ChoiceError) return keyed;
+    throw error;
+  }
+  if (plain.verdict === keyed.verdict) return keyed;
+  const reason =
+    `The history is ${keyed.verdict} if its pairs are [key value], and ${plain.verdict} if they are plain values. ` +
+    "Invoke each read or dequeue with [key nil] for the former, or with nil for the latter.";
+  return undecided(reason);
 }
 
 function judgeOwn(history: History, file: string, question: Question, nowMs: CheckClock): Verdict & Remarks {
@@ -168,7 +192,7 @@ function judgeJepsen(
   question: Question,
   nowMs: CheckClock,
 ): JepsenVerdict & Remarks {
-  const operations = withKeys(history.operations);
+  const { operations } = history;
   const model = question.model === undefined ? inferModel(operations, file) : modelNamed(question.model);
   requireConsistencyModels([model], question.consistencyModels);
   requireRegisters(model, question.initialValue);

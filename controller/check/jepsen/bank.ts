@@ -2,7 +2,7 @@
 
 import { count } from "../../base/words.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
-import type { Finding, Model, ModelOptions } from "./model.ts";
+import type { Finding, KeyFinding, Model, ModelOptions } from "./model.ts";
 import { answeredReads, neverRead } from "./reads.ts";
 
 const name = "bank";
@@ -16,10 +16,10 @@ export const bank: Model = {
   check,
 };
 
-function check(operations: readonly JepsenOperation[], options: ModelOptions): Finding {
+function check(operations: readonly JepsenOperation[], options: ModelOptions): KeyFinding {
   const reads = answeredReads(operations, "transfer");
   const [first] = reads;
-  if (first === undefined) return neverRead(name, "valid");
+  if (first === undefined) return { ...neverRead(name), isUnread: true };
   const { totalAmount, allowNegativeBalances = false } = options;
   const opening = balancesOf(first);
   const total = totalAmount ?? sumOf(opening);

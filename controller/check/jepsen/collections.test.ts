@@ -84,7 +84,7 @@ test.each([
   ["enqueue 1; enqueue 2; dequeue nil → 2; drain nil → [1 2]", "valid"],
   ["dequeue nil; enqueue 1 → :info; drain nil → []", "valid"],
   ["enqueue 1; enqueue 1; drain nil → [1]", "invalid lost 3 5"],
-  ["enqueue 1; dequeue nil → :fail", "invalid lost 1 3"],
+  ["enqueue 1; dequeue nil → :fail", "unknown"],
   ["enqueue 1; dequeue nil", "invalid lost 1 3"],
   ["enqueue 1; enqueue 2; dequeue nil → :fail; dequeue nil → 1", "unknown"],
   ["enqueue 1; dequeue nil → :fail; drain nil → :fail", "unknown"],
@@ -99,6 +99,21 @@ test.each([
 ])("total-queue: %s is %s", async (steps, expected) => {
   expect(await judged(inTurn(steps))).toBe(expected);
 });
+
+test.each([
+  [":value nil :error :empty", "nil :empty", "invalid lost 1 3"],
+  [":value :exhausted", ":exhausted", "invalid lost 1 3"],
+  [":value nil :error :connection-refused", "nil :connection-refused", "unknown"],
+  [':value nil :error "the pool is :empty"', "nil the pool is :empty", "unknown"],
+])(
+  "total-queue: a dequeue that fails with %s shows a loss only if it names an empty queue",
+  async (map, row, expected) => {
+    const events = [":invoke :f :enqueue :value 1", ":ok :f :enqueue :value 1", ":invoke :f :dequeue"];
+    const edn = [...events, `:fail :f :dequeue ${map}`].map((fields) => `{:process 0 :type ${fields}}`).join("\n");
+    const columns = `${inTurn("enqueue 1")}\n1 :invoke :dequeue nil\n1 :fail :dequeue ${row}`;
+    expect([await judged(edn), await judged(columns)]).toEqual([expected, expected]);
+  },
+);
 
 test("total-queue counts each copy of an element", async () => {
   const text = inTurn("enqueue 1; enqueue 1 → :info; enqueue 2; enqueue 2; drain nil → [1 1 1 3 3]");

@@ -9,6 +9,8 @@ const columns = String.raw`(-?\d+|:[\w-]+)\s+:([\w-]+)\s+(\S.*)`;
 const plainEvent = new RegExp(String.raw`^\s*${columns}`, "s");
 /** The layout of the log differs between versions, but the logger's name always precedes the message. */
 const loggedEvent = new RegExp(String.raw`\bjepsen\.(?:util|print)(?::|\s+-)?\s+${columns}`, "s");
+/** The cause of a failure, if it is a single keyword in the place of the value or after it. */
+const lastKeyword = /^\s+(?:nil\s+|\[\S+ nil\]\s+)?:([\w-]+)\s*$/;
 const beginningOfTest = /\bjepsen\.core\b\W+Running test/;
 
 /** The two kinds of files with columns. */
@@ -72,5 +74,6 @@ function fieldsOf(process: string, type: string, rest: string): { fields: Fields
   if (isNeeded && parser.peek() === "")
     throw new NotationError("the value is missing after the function; it may be nil.");
   const value = isNeeded ? parser.value() : null;
-  return { fields: { process, type, f, value }, hasError: !isNeeded || parser.peek() !== "" };
+  const error = type === "fail" ? (lastKeyword.exec(rest.slice(parser.at))?.[1] ?? null) : null;
+  return { fields: { process, type, f, value, error }, hasError: !isNeeded || parser.peek() !== "" };
 }

@@ -3,7 +3,7 @@
 import { count } from "../../base/words.ts";
 import { counterBounds } from "../linearizability/counter-bounds.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
-import type { Finding, Model } from "./model.ts";
+import type { KeyFinding, Model } from "./model.ts";
 import { answeredReads, certainAt, neverRead } from "./reads.ts";
 
 const name = "counter";
@@ -19,7 +19,7 @@ export const counter: Model = {
   check,
 };
 
-function check(operations: readonly JepsenOperation[]): Finding {
+function check(operations: readonly JepsenOperation[]): KeyFinding {
   const reads = answeredReads(operations, "add");
   const adds = operations.filter(({ f, outcome }) => f === "add" && outcome !== "fail");
   const boundsOf = counterBounds(
@@ -36,7 +36,7 @@ function check(operations: readonly JepsenOperation[]): Finding {
     const lastAdd = adds.findLast((add) => certainAt(add) < read.invokePosition);
     return { name, verdict: "invalid", reason, operations: lastAdd === undefined ? [read] : [lastAdd, read] };
   }
-  if (reads.length === 0) return neverRead(name, "valid");
+  if (reads.length === 0) return { ...neverRead(name), isUnread: true };
   const reason = `No read is outside the bounds that the adds set (${count(reads.length, "read")}, ${count(adds.length, "add")}).`;
   return { name, verdict: "valid", reason, operations: [] };
 }

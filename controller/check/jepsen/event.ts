@@ -19,6 +19,8 @@ export type JepsenEvent = {
   readonly timeNs: number | null;
   /** The line on which the event begins, counted from 1. Several events may share a line. */
   readonly line: number;
+  /** Whether it is a `fail` whose error or value is `:empty` or `:exhausted`, as Jepsen's tests record an empty queue. */
+  readonly foundEmpty: boolean;
 };
 
 /** An invocation with its completion. */
@@ -33,6 +35,8 @@ export type JepsenOperation = {
   readonly result: Json;
   /** `info` also if the history ends before the operation does. */
   readonly outcome: "ok" | "fail" | "info";
+  /** Set if it failed, and the completion names an empty queue as the cause. */
+  readonly foundEmpty?: true;
   /**
    * The positions of both events in real time, counted from 1; no two events share one. An operation precedes another
    * if its outcome is not `info` and its `completePosition` is below the other's `invokePosition`.

@@ -6,6 +6,8 @@ import { isPair } from "../history/operations.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
 import { nameOf } from "./notation.ts";
 
+const withoutArgument = new Set(["read", "get", "dequeue", "drain", "acquire", "release"]);
+
 /**
  * Takes the keys off the values, if these are the pairs `[key value]` of `jepsen.independent`. A cas may also be
  * `[key expected new]`.
@@ -23,6 +25,14 @@ export function withKeys(operations: readonly JepsenOperation[]): readonly Jepse
   return paired.some(isReadOfKey) || paired.every(mayHaveKey) ? paired.map(withKey) : operations;
 }
 
+/**
+ * Whether the pairs that `withKeys` takes for keys could also be the values of one object, such as a register of points. A cas
+ * rules that out, since what it expects would be a pair too.
+ */
+export function mayBeValues(operations: readonly JepsenOperation[]): boolean {
+  return operations.every((each) => each.key === null && each.f !== "cas" && mayHaveKey(each) && !namesOnlyKey(each));
+}
+
 /** Turns a cas of `[key expected new]` into one of `[key [expected new]]`. */
 function withPairedCas(operation: JepsenOperation): JepsenOperation {
   if (operation.f !== "cas" || !(isTriple(operation.value) || isTriple(operation.result))) return operation;
@@ -37,6 +47,10 @@ function isTriple(value: Json): value is readonly [Json, Json, Json] {
 /** A read has no argument, so `[key nil]` can only name a key. */
 function isReadOfKey({ f, value }: JepsenOperation): boolean {
   return (f === "read" || f === "get") && isPair(value) && value[1] === null;
+}
+
+function namesOnlyKey({ f, value }: JepsenOperation): boolean {
+  return withoutArgument.has(f ?? "") && isPair(value) && value[1] === null;
 }
 
 /** A cas without a key and a transaction of two steps are pairs too. */

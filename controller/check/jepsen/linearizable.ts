@@ -9,7 +9,7 @@ import { afterInitialWrite } from "../initial-value.ts";
 import { linearize } from "../linearizability/linearize.ts";
 import { proveFirstWrong } from "../wrong-answer/first-wrong.ts";
 import { type JepsenOperation, OperationError } from "./event.ts";
-import type { Finding, Model, ModelOptions } from "./model.ts";
+import type { Finding, KeyFinding, Model, ModelOptions } from "./model.ts";
 
 /** What an operation does to its key; `null` if nothing. */
 type Meaning = Pick<Operation, "op" | "value" | "result"> | null;
@@ -99,7 +99,7 @@ function check(
   operations: readonly JepsenOperation[],
   own: readonly Operation[],
   { budget, initialValue = null }: ModelOptions,
-): ReturnType<Model["check"]> {
+): KeyFinding {
   const name = "linearizable";
   const translated = afterInitialWrite(own, initialValue);
   const byKey = new Map([["", translated]]);

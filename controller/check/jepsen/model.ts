@@ -18,14 +18,10 @@ export type Model = {
   readonly fits: (operations: readonly JepsenOperation[]) => boolean;
   /**
    * Checks the operations of one key, or of a history without keys. They are in the order of their invocations.
-   * `undecided` is set if a search has reached a limit.
    *
    * @throws OperationError at an operation that the model does not know, as `--model` does not ask `fits`.
    */
-  readonly check: (
-    operations: readonly JepsenOperation[],
-    options: ModelOptions,
-  ) => Finding & { readonly undecided?: Undecided };
+  readonly check: (operations: readonly JepsenOperation[], options: ModelOptions) => KeyFinding;
   /** Counts the elements of all keys together, whatever the verdict. */
   readonly figuresOf?: (keys: readonly (readonly JepsenOperation[])[]) => Figures;
   /** The same operations as those of our own histories. Only for a model of registers, which takes `initialValue`. */
@@ -59,6 +55,14 @@ export type Finding = {
   readonly operations: readonly JepsenOperation[];
   /** Printed above the operations. */
   readonly diagram?: string;
+};
+
+/** The finding on one key, with the cause of an `unknown`. */
+export type KeyFinding = Finding & {
+  /** Set if a search has reached a limit. */
+  readonly undecided?: Undecided;
+  /** Set if the key has no read, and its model demands no final one. The other keys then decide. */
+  readonly isUnread?: true;
 };
 
 /** What became of the elements of a set or a queue. */

@@ -106,6 +106,7 @@ export class Pairing {
       key: key === null ? null : nameOf(key),
       timeNs,
       line,
+      foundEmpty: type === "fail" && [fields["error"], value].some(namesEmptyQueue),
     };
     event.process = process === null ? this.#processOf(event) : nameOf(process);
     return event;
@@ -188,6 +189,7 @@ export class Pairing {
     this.#events += 1;
     open.outcome = event.type === "invoke" ? "info" : event.type;
     open.result = event.type === "ok" ? event.value : null;
+    if (event.foundEmpty) open.foundEmpty = true;
     open.completePosition = this.#events;
     open.completeLine = event.line;
     open.completedAtNs = event.timeNs;
@@ -202,6 +204,10 @@ export class Pairing {
   #refuse(line: number, problem: string): HistoryError {
     return new HistoryError(this.#place, line, problem);
   }
+}
+
+function namesEmptyQueue(cause: Json | undefined): boolean {
+  return typeof cause === "string" && /^:?(?:empty|exhausted)$/i.test(cause);
 }
 
 function isTransaction({ f, value }: JepsenEvent): boolean {

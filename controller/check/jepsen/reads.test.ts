@@ -49,7 +49,7 @@ test.each<[string, Row[], string]>([
   ["an add with an unknown outcome may count late", [add(1, 2, 2, "info"), read(3, 4, 0), read(5, 6, 2)], "valid"],
   ["a concurrent decrement may count", [add(1, 2, 5), add(3, 6, -2), read(4, 5, 3)], "valid"],
   ["an acknowledged decrement must count", [add(1, 2, 5), add(3, 4, -2), read(5, 6, 5)], "invalid read-too-high 3 5"],
-  ["adds alone contradict nothing", [add(1, 2, 1)], "valid"],
+  ["adds alone show nothing", [add(1, 2, 1)], "unknown"],
 ])("counter: %s", (_title, rows, expected) => {
   expect(check(counter, rows)).toBe(expected);
 });

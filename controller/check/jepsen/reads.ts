@@ -21,9 +21,9 @@ export function certainAt({ outcome, completePosition }: JepsenOperation): numbe
 }
 
 /** The finding on a history without a successful read. Jepsen calls it valid, except for a set. */
-export function neverRead(name: string, verdict: "valid" | "unknown"): Finding {
+export function neverRead(name: string): Finding {
   const reason = "No read succeeded, so the history cannot show an anomaly. End the test with a read.";
-  return { name, verdict, reason, operations: [] };
+  return { name, verdict: "unknown", reason, operations: [] };
 }
 
 /** The verdict `invalid`. The text begins with the anomaly's name. */

@@ -27,7 +27,7 @@ function repeatsAnAdd(operations: readonly JepsenOperation[]): boolean {
 
 function check(operations: readonly JepsenOperation[]): Finding {
   const read = answeredReads(operations, "add").at(-1);
-  if (read === undefined) return neverRead(name, "unknown");
+  if (read === undefined) return neverRead(name);
   const { elements, unexpected } = traceSet(operations);
   if (unexpected[0] !== undefined) return invented(name, unexpected[0]);
   const present = new Set(returnedBy(read).map(identityOf));

@@ -38,7 +38,7 @@ function check(operations: readonly JepsenOperation[]): Finding {
   const loss = `${count(missing.length, "acknowledged element")} never came out`;
   if (end !== undefined && first !== undefined && overdue.length > excusedMax) {
     const doubt = excusedMax === 0 ? "" : ` Dequeues with an unknown outcome explain at most ${excusedMax}.`;
-    const premise = end.outcome === "fail" ? " The last dequeue failed, which is taken to mean an empty queue." : "";
+    const premise = end.foundEmpty ? " The last dequeue failed because the queue was empty." : "";
     return anomaly(name, `lost: ${loss}, starting with ${show(first.value)}.${doubt}${premise}`, [first, end]);
   }
   const excuse =
@@ -48,14 +48,19 @@ function check(operations: readonly JepsenOperation[]): Finding {
   return finding("unknown", `${loss}, but ${excuse}.`);
 }
 
-/** The last drain that succeeded. A test may instead end with dequeues that fail or return `nil`. */
+/** The last drain that succeeded. A test may instead end with dequeues that find the queue empty. */
 function lastEmptying(operations: readonly JepsenOperation[]): JepsenOperation | undefined {
   const busy = operations.findLast(({ f, result }) => f === "drain" || (f === "dequeue" && result !== null));
-  return operations.findLast(({ f, outcome, result, completePosition }) =>
-    f === "dequeue"
-      ? outcome !== "info" && result === null && (completePosition ?? 0) > (busy?.invokePosition ?? 0)
-      : f === "drain" && outcome === "ok",
+  return operations.findLast((each) =>
+    each.f === "dequeue"
+      ? showsEmptyQueue(each) && (each.completePosition ?? 0) > (busy?.invokePosition ?? 0)
+      : each.f === "drain" && each.outcome === "ok",
   );
+}
+
+/** A dequeue that fails for another reason, such as a refused connection, has not seen the queue. */
+function showsEmptyQueue({ outcome, result, foundEmpty }: JepsenOperation): boolean {
+  return outcome === "ok" ? result === null : foundEmpty === true;
 }
 
 /** How often one value went in and came out. */

@@ -29,18 +29,24 @@ export function checkKeys(operations: readonly JepsenOperation[], model: Model, 
 function decide(keys: ReadonlyMap<string | null, JepsenOperation[]>, model: Model, options: ModelOptions): Finding {
   let decisive: Finding | null = null;
   const undecided: [string | null, Undecided][] = [];
-  for (const [key, { undecided: limit, ...finding }] of checkInRounds(keys, options.budget, (ofKey) =>
+  const unread: Finding[] = [];
+  for (const [key, { undecided: limit, isUnread, ...finding }] of checkInRounds(keys, options.budget, (ofKey) =>
     model.check(ofKey, options),
   )) {
+    if (isUnread) {
+      unread.push(finding);
+      continue;
+    }
     if (limit !== undefined) undecided.push([key === null ? null : show(key), limit]);
     const named = key === null ? finding : { ...finding, reason: `Key ${show(key)}: ${finding.reason}` };
     if (named.verdict === "invalid") return named;
     if (decisive === null || (decisive.verdict === "valid" && named.verdict === "unknown")) decisive = named;
   }
-  if (decisive === null) return model.check([], options);
+  if (decisive === null) return unread[0] ?? model.check([], options);
   if (undecided.length > 0) return { ...decisive, reason: undecidedText(undecided, keys.size, options.budget) };
   if (decisive.verdict !== "valid" || keys.size === 1) return decisive;
-  return { ...decisive, reason: `Each of ${keys.size} keys is valid by itself. ${decisive.reason}` };
+  const others = unread.length === 0 ? "" : `, but ${unread.length} had no successful read`;
+  return { ...decisive, reason: `Each of ${keys.size} keys is valid by itself${others}. ${decisive.reason}` };
 }
 
 /**
