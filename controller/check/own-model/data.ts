@@ -37,7 +37,12 @@ export function exactText(value: unknown): string {
   return encode(value, true, 0);
 }
 
-/** Equal for equal outputs: fields, maps and sets have no order, and `undefined` is treated as in JSON. @throws NotData */
+/**
+ * Equal for equal outputs: fields, maps and sets have no order, `undefined` is treated as in JSON, and an integer beyond 2^53 counts
+ * by its digits, as a `number` or a `bigint`.
+ *
+ * @throws NotData
+ */
 export function outputText(value: unknown): string {
   return encode(value, false, 0);
 }
@@ -54,7 +59,7 @@ const depthMax = 1_000;
 function encode(value: unknown, isExact: boolean, depth: number): string {
   if (typeof value === "string") return JSON.stringify(value);
   if (isExact && Object.is(value, -0)) return "-0";
-  if (typeof value === "bigint") return `${value}n`;
+  if (typeof value === "bigint") return isExact || Number.isSafeInteger(Number(value)) ? `${value}n` : String(value);
   if (typeof value === "function" || typeof value === "symbol") throw new NotData(`a ${typeof value}`);
   if (typeof value !== "object" || value === null) return String(isExact ? value : (value ?? null));
   if (depth > depthMax) throw new NotData(`a cycle, or more than ${depthMax} levels`);

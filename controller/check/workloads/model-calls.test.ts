@@ -27,6 +27,11 @@ const read: Step = (state) => ({ state, output: state });
 const giving =
   (output: unknown): Step =>
   (state) => ({ state, output });
+const accepting =
+  (types: string): Step =>
+  (state, _, seen) =>
+    Array.isArray(seen) && seen.map((each) => typeof each).join() !== types ? [] : { state, output: seen };
+const exactId = new ExactNumber("9007199254740993");
 const noKey = { type: "error", code: 20, text: "no such key" };
 
 test.each<[string, Step, Body]>([
@@ -34,6 +39,10 @@ test.each<[string, Step, Body]>([
   ["several fields", giving({ value: 7, version: 1 }), { version: 1, value: 7 }],
   ["a number of another language", read, { value: new ExactNumber("7.0") }],
   ["a 64-bit number", giving([2n ** 53n + 1n]), { value: [new ExactNumber("9007199254740993")] }],
+  ["a 64-bit number with the digits of a number", giving(1700000000000000300n), { value: 1700000000000000300 }],
+  ["a large number of JavaScript as that", giving(2 ** 60), { value: 2 ** 60 }],
+  ["numbers if no integer needs more", accepting("number"), { value: [2 ** 60] }],
+  ["bigints if one integer needs it", accepting("bigint,bigint,number"), { value: [2 ** 60, exactId, 7] }],
   ["an error about the data", giving({ error: 20 }), noKey],
 ])("the model sees %s", (_, get, answer) => {
   expect(judge(get, answer).verdict).toBe("valid");
@@ -41,6 +50,7 @@ test.each<[string, Step, Body]>([
 
 test.each<[string, Step, Body]>([
   ["a wrong value", read, { value: 8 }],
+  ["a rounded 64-bit number", giving(2n ** 53n + 1n), { value: 2 ** 53 }],
   ["a lost value", read, {}],
   ["null", giving(7), { value: null }],
   ["a lost key", (state) => ({ state, output: state ?? { error: 20 } }), noKey],
@@ -54,6 +64,7 @@ test.each<[string, Step, Body]>([
   ["always missing, and that of the program a number", giving(undefined), { value: 7 }],
   ["that of the program an object", read, { result: 7 }],
   ["contains NaN", giving(Number.NaN), { value: 7 }],
+  ["a bigint below 2^53", giving(7n), { value: 7 }],
   ["contains a Set", giving(new Set([7])), { value: [7] }],
   ["{ error: 20 }", read, noKey],
 ])("a model that does not fit gives no verdict: %s", (reason, get, answer) => {

@@ -6,14 +6,14 @@ import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
 import { isHttpRequest, isHttpResponse, responseOf } from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
-import { withPlainNumbers } from "./plain-numbers.ts";
+import { withOneIntegerType, withPlainNumbers } from "./plain-numbers.ts";
 
 const name = "linearizable";
 
 /** Checks that the calls are linearizable. @throws ModelError */
 export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[], timeLimitMs?: number): Judged {
-  const originals = new Map(calls.map((call) => [modelCallOf(call), call]));
-  const converted = [...originals.keys()];
+  const converted = withOneIntegerType(calls.map(modelCallOf));
+  const originals = new Map(converted.map((call, at) => [call, calls[at]]));
   const { verdict, reason, diagram, operations } = checkModel(model, converted, { timeLimitMs });
   if (verdict !== "invalid") return { name, verdict, reason, calls: [] };
   const misfit = findMisfit(model, converted, operations);

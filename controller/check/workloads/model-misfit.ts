@@ -57,6 +57,9 @@ function compareForms(outputs: readonly unknown[], possible: readonly unknown[])
   if (possible.length === 0) return "its step never allows one. Add that case.";
   const foreign = findNonJson(possible, (part) => part === undefined || typeof part === "bigint");
   if (foreign !== undefined) return `its output contains ${foreign}, which no answer in JSON can. Correct its step.`;
+  if (findNonJson(possible, (part) => typeof part !== "bigint" || !Number.isSafeInteger(Number(part))) !== undefined) {
+    return "its output contains a bigint below 2^53, which in an answer is a number. Convert it with Number().";
+  }
   const error = outputs.find(isErrorCode);
   if (error !== undefined && !possible.some(isErrorCode)) {
     return `the program answers with the error ${error.error}. Let step return the output { error: ${error.error} } where that is right.`;
