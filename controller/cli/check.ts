@@ -16,13 +16,13 @@ import type { SearchProgress } from "../check/linearizability/budget.ts";
 import { fifoQueueName } from "../check/queue/model.ts";
 import type { JunitSuite } from "../experiment/report/junit.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../experiment/report/text.ts";
-import { Checker } from "../runs/checker/checker.ts";
+import { Checker, type FileQuestion } from "../runs/checker/checker.ts";
 import { JunitFile } from "../runs/junit-file.ts";
 import { runFiles } from "../runs/run-folder.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */
-export type CheckCommandOptions = Omit<Question, "initialValue" | "timeLimitMs"> & {
+export type CheckCommandOptions = Omit<FileQuestion, "initialValue" | "timeLimitMs"> & {
   /** In seconds. */
   readonly timeLimit: number;
   readonly initialValue?: string;

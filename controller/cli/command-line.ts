@@ -5,6 +5,7 @@ import { noteCall } from "../base/advice.ts";
 import { exitStatus, type Shell } from "../base/shell.ts";
 import { version } from "../base/version.ts";
 import { isFileName } from "../base/words.ts";
+import { workloadNames } from "../experiment/programs/workload-names.ts";
 import { addBackupCommands } from "./backup/commands.ts";
 import { addCardCommands } from "./cards/commands.ts";
 import type { CheckCommandOptions } from "./check.ts";
@@ -152,6 +153,11 @@ export function createCommandLine(shell: Shell): CommandLine {
       "--model <model>",
       "the model of a Jepsen history, such as cas-register, or a file with your own (default: the only one that fits)",
       (text: string) => (isFileName(text) ? text : keywordOption(text)),
+    )
+    .addOption(
+      new Option("--workload <name>", "the workload of a history of adrift test that is outside its run folder")
+        .choices(workloadNames)
+        .conflicts("model"),
     )
     .option(
       "--consistency-models <names>",

@@ -34,7 +34,7 @@ async function judge(job: Job): Promise<AnyVerdict> {
       ? (read: AnyHistory) => judgeAny(read, name, question, readClock)
       : await (await import("./model-file.ts")).loadModelFile(modelPath, job, readClock);
   const history = await readAnyHistory(pieces(), name);
-  return history.format === "calls" || job.run !== undefined
+  return history.format === "calls" || job.run !== undefined || question.workload !== undefined
     ? (await import("./stored-history.ts")).judgeStored(history, job, judgeEvents)
     : judgeEvents(history);
 }

@@ -10,11 +10,15 @@ import { UserError } from "../../base/shell.ts";
 import { grouped } from "../../base/words.ts";
 import type { AnyVerdict, Question } from "../../check/any-verdict.ts";
 import type { SearchProgress } from "../../check/linearizability/budget.ts";
+import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+
+/** `workload`: that of a history which `adrift test` recorded, and which has left its run folder. */
+export type FileQuestion = Question & { readonly workload?: WorkloadName };
 
 /** A history to check. Its bytes follow on request. `run` is the folder of the run that stored it. */
 export type Job = {
   readonly name: string;
-  readonly question: Question;
+  readonly question: FileQuestion;
   readonly run?: string | undefined;
   readonly modelPath?: string | undefined;
 };

@@ -36,11 +36,25 @@ test("transactions are judged by the run's model, by another on request, and by 
   // As in format 2.
   change("run.json", { options: { consistencyModels: "read-committed" } });
   copyFileSync(join(folder, history), join(folder, "copy.jsonl"));
-  expect(await json(`check ${history} copy.jsonl`)).toMatchObject([
+  expect(await json(`check ${history} copy.jsonl --workload txn-rw-register`)).toMatchObject([
     { verdict: "valid", reason: promises[0].reason, notes: [] },
     { verdict: "invalid", notes: [expect.stringContaining("txn-rw-register")] },
   ]);
   expect(await json(`check ${history} --consistency-models strict-serializable`)).toMatchObject({ verdict: "invalid" });
+  expect(await json("check copy.jsonl --consistency-models read-committed")).toMatchObject({ verdict: "valid" });
+});
+
+test("a history outside its run has a verdict only if its workload is named", async () => {
+  await run("-w g-set");
+  copyFileSync(join(folder, history), join(folder, "copy.jsonl"));
+  const reason = expect.stringMatching(/--workload, .* Its calls fit g-set and set/);
+  expect(await json("check copy.jsonl")).toMatchObject({ verdict: "unknown", reason });
+  writeFileSync(join(folder, "jepsen.txt"), "0 :invoke :write 1\n0 :ok :write 1\n");
+  expect(await json(`check copy.jsonl ${history} jepsen.txt --workload set`)).toMatchObject([
+    { verdict: "invalid" },
+    { error: expect.stringContaining("has the workload g-set") },
+    { error: expect.stringContaining("Leave out --workload") },
+  ]);
 });
 
 test("missing elements are wrong, unless the run ended early or its bench failed", async () => {
@@ -60,7 +74,7 @@ test("a damaged call is refused with its line", async () => {
   for (const [file, line] of Object.entries(damaged))
     writeFileSync(join(folder, file), `${JSON.stringify(whole)}\n${JSON.stringify(line)}\n`);
   const refused = { error: expect.stringContaining("line 2") };
-  expect(await json("check a.jsonl b.jsonl")).toMatchObject([refused, refused]);
+  expect(await json("check a.jsonl b.jsonl --workload txn-list-append")).toMatchObject([refused, refused]);
 });
 
 test("a wrong answer has the same time in the run and in its history, and a reformatted run is replayed", async () => {

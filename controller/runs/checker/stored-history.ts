@@ -4,8 +4,8 @@ import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
-import { seconds } from "../../base/words.ts";
-import type { AnyVerdict } from "../../check/any-verdict.ts";
+import { listed, seconds } from "../../base/words.ts";
+import { type AnyVerdict, undecided } from "../../check/any-verdict.ts";
 import { withEvidence } from "../../check/evidence.ts";
 import type { CallLine } from "../../check/history/call-lines.ts";
 import type { AnyHistory, CallHistory } from "../../check/history/formats.ts";
@@ -14,6 +14,7 @@ import { countOutcomes } from "../../check/history/operations.ts";
 import { isConsistencyModel } from "../../check/isolation/levels.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import { modelCallOf } from "../../check/workloads/model-calls.ts";
+import { withOneIntegerType } from "../../check/workloads/plain-numbers.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { type WorkloadName, workloadNames } from "../../experiment/programs/workload-names.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
@@ -34,6 +35,9 @@ const stored = { isStored: true } as const;
 /** @throws {UserError} if the question does not suit the history, or its run cannot be read; and as `judgeEvents` does */
 export function judgeStored(read: AnyHistory | CallHistory, job: Job, judgeEvents: JudgeEvents): AnyVerdict {
   const { run } = job;
+  if (job.question.workload !== undefined && read.format !== "calls") {
+    throw new UserError(`${job.name} is not a history of adrift test, so it has no workload. Leave out --workload.`);
+  }
   // Events can be judged alone, and the run.json beside them may be another tool's.
   const ofRun = <Part>(get: (path: string) => Part) =>
     run === undefined ? undefined : read.format === "calls" ? get(run) : orElse(() => get(run), undefined);
@@ -84,10 +88,13 @@ function judgeCalls(
   testRun: ReadTestRun | undefined,
   judgeEvents: JudgeEvents,
 ): AnyVerdict {
-  const name = testRun?.workload ?? (job.modelPath === undefined ? likeliestWorkload(calls) : "model");
+  const name = testRun?.workload ?? namedWorkload(calls, job);
+  if (name === null) return undecided(adviceOnWorkload(calls));
+  if ((job.question.workload ?? name) !== name)
+    throw new UserError(`The run of ${job.name} has the workload ${name}. Leave out --workload.`);
   // The run may be a stranger's, so the model file that it names is never loaded: the user must name one.
   if (name === "model") {
-    const operations = calls.map(modelCallOf);
+    const operations = withOneIntegerType(calls.map(modelCallOf));
     return judgeEvents({ format: "list of calls", history: { operations } }, operations);
   }
   const misfit = calls.find((call) => !fits(call, name));
@@ -109,14 +116,27 @@ function judgeCalls(
     ? judgeWithLosses(calls, judge, losses, testRun?.allowsLosses === true)
     : [judge(calls)];
   const fair = promises.map((each) => (each.isOverdue && testRun?.isExcused(each.name) ? doubted(each) : each));
-  const guess = `Without its ${runFiles.record}, the history was judged as one of the workload ${name}, not with the run's options.`;
-  return verdictOf(fair, calls, testRun === undefined ? [guess] : []);
+  const note = `Without its ${runFiles.record}, the history was judged as one of the workload ${name}, not with the run's options.`;
+  return verdictOf(fair, calls, testRun === undefined ? [note] : []);
 }
 
-/** The first of those that fit most calls. */
-function likeliestWorkload(calls: readonly Call[]): WorkloadName {
-  const fitting = (name: WorkloadName) => calls.filter((call) => fits(call, name)).length;
-  return workloadNames.reduce((best, name) => (fitting(name) > fitting(best) ? name : best));
+/** The workload that the options name. The calls alone do not show it, since a user's model may have the same requests. */
+function namedWorkload(calls: readonly Call[], { modelPath, question }: Job): WorkloadName | "model" | null {
+  const { workload, consistencyModels } = question;
+  if (modelPath !== undefined) return "model";
+  if (workload !== undefined || consistencyModels === undefined) return workload ?? null;
+  return fittingWorkloads(calls).find((name) => name.startsWith("txn-")) ?? null;
+}
+
+function adviceOnWorkload(calls: readonly Call[]): string {
+  const fitting = fittingWorkloads(calls);
+  const problem = `Without its ${runFiles.record}, the history does not show what the answers must guarantee.`;
+  if (fitting.length === 0) return `${problem} No workload fits all its calls. Name its model's file with --model.`;
+  return `${problem} Name its workload with --workload, or its model's file with --model. Its calls fit ${listed(fitting)}.`;
+}
+
+function fittingWorkloads(calls: readonly Call[]): readonly WorkloadName[] {
+  return workloadNames.filter((name) => calls.every((call) => fits(call, name)));
 }
 
 function fits({ request, answer, outcome }: Call, name: WorkloadName): boolean {
