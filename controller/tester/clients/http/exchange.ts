@@ -1,8 +1,9 @@
 /** What a client sends to an HTTP server and makes of its response, in the simulator and over real sockets alike. */
 
+import { parseExact } from "../../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
-import { jsonOrText } from "../../world/sockets/payload.ts";
+import { dataOf } from "../../world/sockets/payload.ts";
 
 /** A request that is ready to be sent. The names of its headers are in lower case. */
 export type EncodedRequest = {
@@ -17,6 +18,7 @@ export type EncodedRequest = {
 export const responseBytesMax = 4 << 20;
 
 const jsonType = /^[^;]*[/+]json\s*(?:;|$)/i;
+const charsetParameter = /;\s*charset="?([^\s;"]+)/i;
 
 /** @param authority The server's host and port. */
 export function encodeRequest({ method, path, body, headers = {} }: HttpRequest, authority: string): EncodedRequest {
@@ -47,9 +49,29 @@ export function responseAnswer(
   content: Uint8Array,
 ): Body {
   if (content.length > 0 && (headerOf("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
-  const text = new TextDecoder().decode(content);
-  const body = jsonType.test(headerOf("content-type") ?? "") ? jsonOrText(text) : text;
-  return { type: "http", method, path, status, ...(text !== "" && { body }) };
+  const body = bodyOf(content, headerOf("content-type") ?? "");
+  return { type: "http", method, path, status, ...(body !== undefined && { body }) };
+}
+
+/** Content that is not what its type declares gets a form of its own, so that it never equals a well-formed body. */
+function bodyOf(content: Uint8Array, type: string): unknown {
+  const text = textOf(content, charsetParameter.exec(type)?.[1] ?? "utf-8");
+  if (text === null) return { base64: btoa(dataOf(content)) };
+  if (text === "") return undefined;
+  try {
+    return jsonType.test(type) ? parseExact(text) : text;
+  } catch {
+    return { invalidJson: text };
+  }
+}
+
+/** `null` if the bytes are not text. An unknown charset counts as UTF-8, as it does in `fetch`. */
+function textOf(content: Uint8Array, charset: string): string | null {
+  try {
+    return new TextDecoder(charset, { fatal: true }).decode(content);
+  } catch (error) {
+    return error instanceof RangeError ? textOf(content, "utf-8") : null;
+  }
 }
 
 /** The answer if the connection was refused, so that the request was never sent. */

@@ -28,7 +28,10 @@ function clientOf(machines) {
 test.each([
   ["JSON", whole(200, '{"a":"\xc3\xa9"}', "Content-Type: application/json"), null, 'ok: PUT /a → 200  {"a":"é"}'],
   ["a JSON subtype", whole(404, "1", "Content-Type: application/problem+json; v=1"), null, "ok: PUT /a → 404  1"],
-  ["broken JSON", whole(200, "{", "Content-Type: application/json"), null, 'ok: PUT /a → 200  "{"'],
+  ["broken JSON", whole(200, "{", "Content-Type: application/json"), null, 'ok: PUT /a → 200  {"invalidJson":"{"}'],
+  ["Latin-1", whole(200, "\xe9", 'Content-Type: text/plain; Charset="ISO-8859-1"'), null, 'ok: PUT /a → 200  "é"'],
+  ["an unknown charset", whole(200, "\xc3\xa9", "Content-Type: text/plain;charset=x"), null, 'ok: PUT /a → 200  "é"'],
+  ["bytes that are not text", whole(200, "\xff\xfe\x01"), null, 'ok: PUT /a → 200  {"base64":"//4B"}'],
   ["text", whole(200, "1"), null, 'ok: PUT /a → 200  "1"'],
   ["103 and 204", head(103) + head(204), null, "ok: PUT /a → 204"],
   ["a whole response and a reset", whole(201, ""), "reset", "ok: PUT /a → 201"],

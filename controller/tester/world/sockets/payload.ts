@@ -28,7 +28,7 @@ export function payloadFields(data: string, name: string): Readonly<Record<strin
 }
 
 /** The value of a JSON text; otherwise the text itself. */
-export function jsonOrText(text: string): unknown {
+function jsonOrText(text: string): unknown {
   try {
     return parseExact(text);
   } catch {
