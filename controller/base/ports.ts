@@ -1,7 +1,7 @@
 /** Finds free ports on loopback. */
 
 import { randomInt } from "node:crypto";
-import { createSocket } from "node:dgram";
+import { createSocket, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer, type Server } from "node:net";
 import { platform } from "../../device/board/platform.ts";
@@ -10,6 +10,8 @@ import { BenchFailure } from "./bench.ts";
 
 /** Below the range that operating systems use for outgoing connections, which could otherwise take a reserved port. */
 const reservedPorts = { from: 20_000, below: 32_000 };
+/** The ports of users' servers. Each is claimed through one of `reservedPorts`, at a distance that no server derives by itself. */
+const serverPorts = { from: 12_000, below: 20_000, claimOffset: 11_111 };
 const triesMax = 100;
 /** The ports that this process has given out. The programs that need them may not listen there yet. */
 const given = new Set<number>();
@@ -24,14 +26,27 @@ export async function listen(server: Server, port: number): Promise<number> {
 }
 
 /** A random free port for a process that must find it free again after each restart. */
-export async function reservePort(): Promise<number> {
-  for (let tries = 0; tries < triesMax; tries += 1) {
-    const port = randomInt(reservedPorts.from, reservedPorts.below);
-    if (await take(port)) return port;
-  }
-  throw new BenchFailure(
-    `No free port was found between ${reservedPorts.from} and ${reservedPorts.below} on 127.0.0.1.`,
+export function reservePort(): Promise<number> {
+  return drawPort(reservedPorts, take);
+}
+
+/** Like `reservePort`, for a user's server, which may also bind the UDP port of the same number. */
+export function reserveServerPort(): Promise<number> {
+  return drawPort(
+    serverPorts,
+    async (port) => (await take(port + serverPorts.claimOffset)) && (await isFree(port)) && (await isFreeForUdp(port)),
   );
+}
+
+async function drawPort(
+  { from, below }: typeof reservedPorts,
+  tryToTake: (port: number) => Promise<boolean>,
+): Promise<number> {
+  for (let tries = 0; tries < triesMax; tries += 1) {
+    const port = randomInt(from, below);
+    if (await tryToTake(port)) return port;
+  }
+  throw new BenchFailure(`No free port was found between ${from} and ${below} on 127.0.0.1.`);
 }
 
 /** Returns a function that finds one free port after the other, from `first` on, or random ones if that is `null`. */
@@ -64,15 +79,26 @@ async function take(port: number): Promise<boolean> {
  * same number. That succeeds in only one process, leaves the TCP port unused, and needs no cleanup after a crash.
  */
 async function claim(port: number): Promise<boolean> {
-  const socket = createSocket("udp4").unref().bind(port, "127.0.0.1");
-  // Any other error, such as a missing permission, is reported for the TCP port.
-  const error: unknown = await once(socket, "listening").catch((refusal: unknown) => refusal);
+  const { socket, isTaken } = await bindUdp(port);
   try {
-    if (errorCode(error) !== "EADDRINUSE" && (await isFree(port))) claimed.add(port);
+    if (!isTaken && (await isFree(port))) claimed.add(port);
   } finally {
     if (!claimed.has(port)) socket.close();
   }
   return claimed.has(port);
+}
+
+async function isFreeForUdp(port: number): Promise<boolean> {
+  const { socket, isTaken } = await bindUdp(port);
+  await new Promise<void>((resolve) => socket.close(resolve));
+  return !isTaken;
+}
+
+async function bindUdp(port: number): Promise<{ readonly socket: Socket; readonly isTaken: boolean }> {
+  const socket = createSocket("udp4").unref().bind(port, "127.0.0.1");
+  // Any other error, such as a missing permission, is reported for the TCP port.
+  const error: unknown = await once(socket, "listening").catch((refusal: unknown) => refusal);
+  return { socket, isTaken: errorCode(error) === "EADDRINUSE" };
 }
 
 async function isFree(port: number): Promise<boolean> {

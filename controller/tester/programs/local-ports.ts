@@ -1,6 +1,6 @@
 /** The addresses of servers that share this machine's loopback, in real time. */
 
-import { accepts, reservePort } from "../../base/ports.ts";
+import { accepts, reserveServerPort } from "../../base/ports.ts";
 import type { NodeAddress } from "./addresses.ts";
 
 /** A server that listens on `localhost` may get either of these. */
@@ -8,7 +8,7 @@ export const loopbackHosts = ["127.0.0.1", "::1"] as const;
 
 /** A free port for each node. No outgoing connection can take it while the node is down. */
 export function localAddresses(nodes: readonly string[]): Promise<readonly NodeAddress[]> {
-  return Promise.all(nodes.map(async (name) => ({ name, host: "127.0.0.1", port: await reservePort() })));
+  return Promise.all(nodes.map(async (name) => ({ name, host: "127.0.0.1", port: await reserveServerPort() })));
 }
 
 /** Whether a server on this machine accepts connections at this port. */
