@@ -136,6 +136,16 @@ describe("the final reads", () => {
     });
   });
 
+  test("are not shrunk to a run whose replicas are only slow", async () => {
+    write("model.mjs", storeModel(onlyWrites));
+    const onGet = 'if (node.id === "n1" && key === 9) return { value: false }';
+    write("node.mjs", replicas({ onStart: "every(30_000)", onGet }));
+    const { promises, shrunkFrom } = JSON.parse(
+      (await run("test --json --model model.mjs --node-count 2 --time-limit 1 node.mjs")).out,
+    );
+    expect([promises[0].reason, shrunkFrom]).toEqual([expect.stringMatching(/^Part "9".* 180 s/), expect.anything()]);
+  });
+
   test("find a replica that only a further write would repair", async () => {
     const verdictWith = async (at: string) => {
       const cut = `[{ fault: isolate, target: n1, at: ${at}, for: 1s }]`;

@@ -78,7 +78,7 @@ export class Shrinker {
 }
 
 /** The first broken promise. Requests that hang must have the same type, and a program must end with the same words. */
-function kindOfFailure({ promises }: JudgedRun): string | null {
+export function kindOfFailure({ promises }: JudgedRun): string | null {
   const wrong = promises.find(({ verdict }) => verdict === "invalid");
   if (wrong === undefined) return null;
   if (wrong.name === hangPromise) return `${wrong.name} ${wrong.calls[0]?.request.type}`;

@@ -12,7 +12,7 @@ import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { recoveryPromise } from "../verdict/recovery.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
-import { Shrinker } from "./shrink.ts";
+import { kindOfFailure, Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
@@ -30,6 +30,7 @@ export type VariantParts = {
 const shrinkTime = { runs: 5, msMin: 15_000, msMax: 60_000 } as const;
 /** A variant whose history is harder to check is not worth the wait. */
 const checkMsMax = 5_000;
+const shortWaitMs = 10_000;
 
 /** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
 export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
@@ -38,7 +39,27 @@ export async function smallestFailure(original: VariantRun, parts: VariantParts)
   const hang = wrong === undefined || wrong.name === recoveryPromise ? await confirmHang(original, parts) : null;
   const failed = hang ?? (wrong === undefined ? null : original);
   if (failed === null) return original;
-  return failed.result.interrupted ? failed : shrink(failed, parts);
+  if (failed.result.interrupted) return failed;
+  return (await shrinkWithShortWaits(failed, parts)) ?? shrink(failed, parts);
+}
+
+/**
+ * Minutes of waiting for a recovery would make each attempt slow. So the attempts wait only briefly, and the smallest is confirmed
+ * with the whole wait. Returns `null` if the failure needed no such wait, or if the smallest variant has merely been slow.
+ */
+async function shrinkWithShortWaits(failed: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
+  const { settings, tools } = parts;
+  const { demands } = settings.workload;
+  const { events, beganAtUs } = failed.result;
+  const waitedUs = (events.at(-1)?.atUs ?? 0) - (beganAtUs ?? 0) - settings.durationUs;
+  if (demands === undefined || demands.recoveryMs <= shortWaitMs || waitedUs < 1_000 * demands.recoveryMs) return null;
+  const logs = readLogs(tools.logFolder);
+  const workload = { ...settings.workload, demands: { ...demands, recoveryMs: shortWaitMs } };
+  const small = await shrink(failed, { ...parts, settings: { ...settings, workload } });
+  const confirmed = small === failed || !small.variant ? null : await runVariant(small.variant, parts, tools.watcher);
+  if (confirmed !== null && kindOfFailure(confirmed.judged) === kindOfFailure(failed.judged)) return confirmed;
+  restoreLogs(tools.logFolder, logs);
+  return null;
 }
 
 /** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
