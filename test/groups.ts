@@ -55,6 +55,7 @@ export const gate: readonly Group[] = [
       "controller/cli/tester/virtual-time",
       "controller/cli/tester/fault-reach",
       "controller/cli/tester/http-services",
+      "controller/cli/tester/own-files",
       "controller/course/any-language/go",
       "test/site",
       "test/groups",

@@ -11,7 +11,7 @@ import {
   type Stats,
   statSync,
 } from "node:fs";
-import { join } from "node:path";
+import { isAbsolute, join, relative, sep } from "node:path";
 import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 
 /** The size limit for a file with a user's code. */
@@ -45,6 +45,12 @@ export function namesIn(folder: string): readonly string[] {
 /** Resolves links, such as those in /dev/disk/by-id. Returns a path that cannot be resolved unchanged. */
 export function realPath(path: string): string {
   return orElse(() => realpathSync(path), path);
+}
+
+/** Whether a path is a folder or lies in it. Follows no links. */
+export function isWithin(path: string, folder: string): boolean {
+  const way = relative(folder, path);
+  return !isAbsolute(way) && way.split(sep)[0] !== "..";
 }
 
 /** Removes a file, or a folder with its content, if it exists. Retries while a virus scanner has it open. */

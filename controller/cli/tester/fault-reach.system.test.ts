@@ -69,9 +69,11 @@ test("a crash within a synchronous write is explained, and its experiment repeat
   expect([stored.same, repeated.fingerprint]).toEqual([true, stored.fingerprints.kept]);
 });
 
+const temporary = 'const own = require("node:os").tmpdir() + "/own";';
+
 test.each([
   ["in real time", "cannot follow", "--real --time-limit 1", storing(write, rename)],
-  ["outside its directory", "ADRIFT_DATA", "", `last = load("own"); ${storing('fs.writeFileSync("own", id)')}`],
+  ["in temporary files", "ADRIFT_DATA", "", `${temporary} last = load(own); ${storing("fs.writeFileSync(own, id)")}`],
 ])("a power cut does not reach a store %s", async (_where, reason, options, source) => {
   const { verdict, promises, evidence } = await testIds(source, `--nemesis power-cut ${options}`);
   expect([verdict, evidence.faults["power-cut"]]).toEqual(["unknown", undefined]);
@@ -79,7 +81,7 @@ test.each([
 });
 
 test("a log outside the data directory is no obstacle to a power cut", async () => {
-  const source = `last = Date.now() * 100; ${storing('fs.appendFileSync("own.log", id)')}`;
+  const source = `last = Date.now() * 100; ${temporary} ${storing("fs.appendFileSync(own, id)")}`;
   expect(await testIds(source, "--nemesis power-cut")).toMatchObject({ verdict: "valid" });
 });
 

@@ -2,9 +2,9 @@
 
 import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { join, relative } from "node:path";
+import { isWithin } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
 import { buildGo, type GoProgram, goVersionMin } from "../../tester/programs/go-build.ts";
-import { isWithin } from "../own-files.ts";
 import { readText } from "../work/code-file.ts";
 
 /**

@@ -16,9 +16,8 @@ import {
   writeFileSync,
 } from "node:fs";
 import { dirname, isAbsolute, join, normalize } from "node:path";
-import { entriesIn, orElse } from "../../base/file-system.ts";
+import { entriesIn, isWithin, orElse } from "../../base/file-system.ts";
 import type { ProgramCommand } from "../../tester/programs/command.ts";
-import { isWithin } from "../own-files.ts";
 
 /** What confined processes see besides the system's folders, and what they must not see even if it lies in one. */
 export type View = { readonly shown: readonly string[]; readonly hidden: readonly string[] };
@@ -70,7 +69,7 @@ export function confine(words: readonly string[], folder: string, view: View): P
     TMPDIR: `${inside}/.tmp`,
     LANG: "C.UTF-8",
   };
-  return { file: "setpriv", args, folder: "/", environment, wrappers: 2 };
+  return { file: "setpriv", args, folder: "/", environment, wrappers: 2, isConfined: true };
 }
 
 /** Why processes cannot be confined here; `null` if they can. */

@@ -268,6 +268,7 @@ const stop = z.strictObject({
       "symlink",
       "remove",
       "mkdir",
+      "commit",
       "send",
     ])
     .describe("The file operation, or the first message after one"),

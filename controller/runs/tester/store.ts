@@ -12,6 +12,7 @@ import type { JournalWriter } from "../../tester/run/execute.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
 import type { TestRunRecord } from "../schemas.ts";
 import { finishFolder, openFolder, originOf } from "../store.ts";
+import { storeWrittenFiles } from "./store-files.ts";
 
 /** The inputs of a test run. */
 export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> & {
@@ -68,6 +69,7 @@ export function storeTestRun(
   const record = recordOf(finished, inputs, shell);
   const requests = script && { ...script, slots: undefined, variant: finished.shrunk?.variant };
   for (const event of events) folder.addEvent(event);
+  storeWrittenFiles(folder.path, finished.result.writtenFiles ?? [], shell);
   return finishFolder(folder, shell, {
     record,
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,

@@ -24,6 +24,10 @@ export type ProgramCommand = {
   readonly isAdapter?: boolean;
   /** The random name of the folder with its launcher, which appears in stack traces. */
   readonly bundleFolder?: string;
+  /** Set if it runs in a copy of the project, whose top is `top`. A path below `root` stands for that below `original`. */
+  readonly copy?: { readonly root: string; readonly original: string; readonly top: string };
+  /** Whether it has a view of the file system of its own, in which it could not find such a copy. */
+  readonly isConfined?: boolean;
 };
 
 /**
@@ -40,13 +44,22 @@ export const preload = fileURLToPath(new URL("../../../device/program/virtual-ti
 
 /** The command with an environment in which Node.js programs keep virtual time. */
 export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "storedFormat">): ProgramCommand {
-  const { NODE_OPTIONS: options = "" } = command.environment;
-  const require = `--require ${JSON.stringify(command.preload ?? preload)}`;
   const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
   return {
     ...command,
-    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: `${options} ${require}`.trim() },
+    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: optionsWithPreload(command) },
   };
+}
+
+/** The command with an environment in which the preload only watches the files of Node.js programs. */
+export function inRealTime(command: ProgramCommand): ProgramCommand {
+  const variables = { ADRIFT_REAL_TIME: "1", NODE_OPTIONS: optionsWithPreload(command) };
+  return { ...command, environment: { ...command.environment, ...variables } };
+}
+
+function optionsWithPreload(command: ProgramCommand): string {
+  const { NODE_OPTIONS: options = "" } = command.environment;
+  return `${options} --require ${JSON.stringify(command.preload ?? preload)}`.trim();
 }
 
 /** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */

@@ -10,13 +10,13 @@ import { plannedKinds } from "../plan/faults/nemesis.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { addressVariables, type NodeAddress, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
-import { inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
+import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import { type Guard, withGuard } from "../programs/modules/guard.ts";
 import { ProcessHost } from "../programs/process/host.ts";
 import { messageIds } from "../programs/process/message-ids.ts";
-import { OutsideFiles } from "../programs/process/outside-files.ts";
+import type { OpenFile } from "../programs/process/open-resources.ts";
 import type { Transcript } from "../programs/process/transcript.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
@@ -54,7 +54,11 @@ export type RunTools = {
 export type JournalWriter = (records: Pick<RecordedRun, "calls" | "events" | "faults">, untilUs: number) => void;
 
 /** Executes a run. @throws {OutsideWorld} if a program cannot keep virtual time */
-export function executeRun(settings: DirectedSettings, program: NodeProgram, tools: RunTools): Promise<RecordedRun> {
+export async function executeRun(
+  settings: DirectedSettings,
+  program: NodeProgram,
+  tools: RunTools,
+): Promise<RecordedRun> {
   const data = new DataDirectories(
     tools.cleanup,
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
@@ -70,11 +74,22 @@ export function executeRun(settings: DirectedSettings, program: NodeProgram, too
         data,
       ),
     );
-  return program.kind === "module"
-    ? withGuard(record)
-    : record(null)
-        .finally(() => data.remove())
-        .finally(() => ledgers.remove());
+  if (program.kind === "module") return withGuard(record);
+  const result = await record(null)
+    .finally(() => ledgers.remove())
+    .catch((error: unknown) => {
+      data.finish(false);
+      throw error;
+    });
+  const { written, bypasses, sharing } = data.finish(
+    program.keepsTurns && !result.interrupted && result.isCostly !== true,
+  );
+  return {
+    ...result,
+    writtenFiles: written,
+    bypasses: [...(result.bypasses ?? []), ...bypasses],
+    ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
+  };
 }
 
 /** Executes a run to its end. An error of the program is part of the result. */
@@ -107,7 +122,7 @@ function startHostOf(
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
-  const command = keepsTurns ? inVirtualTime(program.command, settings) : program.command;
+  const command = keepsTurns ? inVirtualTime(program.command, settings) : inRealTime(program.command);
   // A stage decides the fate of each message, which it cannot do for packets.
   const commandOf = (node: string): ProgramCommand =>
     keepsTurns && settings.stageCase === undefined
@@ -115,7 +130,7 @@ function startHostOf(
       : { ...command, environment: { ...command.environment, ...addressVariables(node, addresses) } };
   const idsByNode = new Map<string, () => number>();
   const savedByNode = new Map<string, string>();
-  const outsideFiles = plannedKinds(settings).length > 0 ? new OutsideFiles() : undefined;
+  const hasFaults = plannedKinds(settings).length > 0;
   return (start, listener) => {
     // Only Linux shows the sockets of a process.
     if (bypass !== undefined) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: bypass }));
@@ -123,7 +138,8 @@ function startHostOf(
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
     const onSave = (state: string) => savedByNode.set(start.id, state);
-    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, outsideFiles };
+    const onOpenFiles = (files: readonly OpenFile[]) => data.noteOpenFiles(start.id, files);
+    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, hasFaults, onOpenFiles };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),

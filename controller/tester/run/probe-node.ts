@@ -66,10 +66,12 @@ async function probe(
         ADRIFT_PROBE: "1",
       }
     : command.environment;
-  const probed = new DataDirectories(cleanup).commandFor(node, { ...command, environment });
+  const directories = new DataDirectories(cleanup);
+  const probed = directories.commandFor(node, { ...command, environment });
   const started: { process: Supervisor | null } = { process: null };
+  let outcome: boolean | Failed = false;
   try {
-    return await new Promise<boolean | Failed>((resolve, reject) => {
+    outcome = await new Promise<boolean | Failed>((resolve, reject) => {
       let hasTurns = false;
       let hasAccepted = false;
       let hasAnswered = false;
@@ -112,7 +114,9 @@ async function probe(
       const offer = { ...init, body: { ...body, turns: true, seed: "0", saved: null }, at: 0 };
       started.process.send(JSON.stringify(offersTurns ? offer : init));
     });
+    return outcome;
   } finally {
     started.process?.kill();
+    directories.finishProbe(outcome === true);
   }
 }

@@ -28,14 +28,16 @@ export async function findWhetherServerKeepsTurns(
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
   const [{ name: node, port } = { name: "", port: 0 }] = addresses;
   const simulated = withSimulatedNetwork(inVirtualTime(command, settings), node, addresses);
-  const probed = new DataDirectories(cleanup).commandFor(node, {
+  const directories = new DataDirectories(cleanup);
+  const probed = directories.commandFor(node, {
     ...simulated,
     environment: { ...simulated.environment, ADRIFT_PROBE: "1" },
   });
   const log = new LogFile(join(logFolder, "start.log"));
+  let keepsTurns = false;
   let stop: () => void = () => undefined;
   try {
-    return await new Promise<boolean>((resolve, onFailure) => {
+    keepsTurns = await new Promise<boolean>((resolve, onFailure) => {
       const onLine = (line: string) => {
         const message = parseMessage(node, line, probed);
         const obstacle = message instanceof NodeFailure ? null : obstacleIn(message.body as UncheckedLine);
@@ -50,7 +52,9 @@ export async function findWhetherServerKeepsTurns(
         server.kill();
       };
     });
+    return keepsTurns;
   } finally {
     stop();
+    directories.finishProbe(keepsTurns);
   }
 }

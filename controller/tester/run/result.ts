@@ -11,7 +11,7 @@ import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
-import type { DiskStop } from "../world/disk/node-directory.ts";
+import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
 
 /** A line that a node wrote to standard error. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
@@ -34,6 +34,8 @@ export type RecordedRun = {
   readonly bypasses?: readonly Bypass[];
   /** Missing on boards. */
   readonly diskStops?: readonly DiskStop[];
+  /** Missing on boards, and for a program in this process. */
+  readonly writtenFiles?: readonly WrittenFiles[];
   /** Whether a node was stopped at a file operation, be it by `--nemesis` or by an experiment's `recorded` section. */
   readonly hasFileStops?: true;
   readonly offeredFaults?: readonly AdapterKind[];
@@ -46,7 +48,7 @@ export type RecordedRun = {
   /** Only boards record the times of these lines. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;
-  /** Why the bench could not complete the run or its records. */
+  /** Why the bench could not complete the run or its records, or keep its nodes apart. */
   readonly benchFailure?: string;
   readonly interrupted: boolean;
   /** In real time: how far the bench fell behind its schedule at worst. 0 in virtual time. */

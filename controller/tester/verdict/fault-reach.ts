@@ -39,7 +39,7 @@ const escapes: {
   "outside files": {
     kinds: ["power-cut", "wipe", "replace"],
     why: ({ node, file }) =>
-      `${node} keeps data in ${file}, which no fault affects. Keep it in the directory ADRIFT_DATA`,
+      `${node} keeps data in ${file}, which no fault affects. Keep it in the project's folder, or in the directory ADRIFT_DATA`,
   },
   "shared file system": {
     kinds: ["power-cut"],

@@ -1,12 +1,12 @@
 /** What the preload reports about a program's files. The reports name no content: the bench reads it from the real files. */
 
-/** The names from the data directory down to a file. */
+/** The names from the data directory down to a file; or `.`, and the names from the top of the node's copy of the project. */
 export type DataPath = readonly string[];
 
 /** `all` for `fsync` and `O_SYNC`, `data` for `fdatasync` and `O_DSYNC`. */
 export type FlushScope = "all" | "data";
 
-/** A system call in the data directory that has succeeded. */
+/** A system call on the node's own files that has succeeded. */
 export type FileCall =
   | {
       readonly call: "open";
@@ -25,4 +25,35 @@ export type FileCall =
   /** `source` is `null` if it is outside the data directory. */
   | { readonly call: "rename" | "link"; readonly source: DataPath | null; readonly path: DataPath }
   /** These may affect a whole tree. A symbolic link counts as a copy. */
-  | { readonly call: "mkdir" | "remove" | "copy"; readonly path: DataPath };
+  | { readonly call: "mkdir" | "remove" | "copy"; readonly path: DataPath }
+  /** The command `sync`. */
+  | { readonly call: "sync" }
+  /** SQLite has ended a transaction in which `statement` was the first to write. `file` is the database's name. */
+  | { readonly call: "commit"; readonly file: string; readonly statement: string };
+
+/** What a process gets as JSON in `ADRIFT_FILES`. No path has a link in it. */
+export type FileLayout = Pick<OutsideUse, "node" | "start"> & {
+  /** Takes a line of JSON for each `OutsideUse`. */
+  readonly journal: string;
+  readonly data: string;
+  /** The top of the node's copy of the project. */
+  readonly project: string;
+  /** The user's folders. The copy of each has the same path below `copyRoot`. */
+  readonly originals: readonly string[];
+  readonly copyRoot: string;
+};
+
+/** A use of a file outside the node's data directory and its copy of the project. */
+export type OutsideUse = {
+  readonly node: string;
+  /** Which of the run's starts the process belongs to; 0 if that does not matter. */
+  readonly start: number;
+  /**
+   * `begin` names no file, and shows that the process keeps the journal. `look` shows only whether a file exists, or its size.
+   * `replace` and `remove` leave nothing of the earlier content.
+   */
+  readonly use: "begin" | "read" | "look" | "list" | "append" | "write" | "replace" | "remove";
+  readonly path: string;
+  /** Set for `read`, `append` and `write` if there was no content before. */
+  readonly wasEmpty?: true | undefined;
+};

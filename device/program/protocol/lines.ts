@@ -12,8 +12,6 @@ type Notice =
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
   | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true | undefined; readonly save?: unknown }
   | { readonly type: "caveat"; readonly caveat: string }
-  /** A process has opened a file outside its data directory, where no power cut reaches it. */
-  | { readonly type: "outside"; readonly use: "read" | "write"; readonly path: string }
   | { readonly type: "save"; readonly state: unknown }
   | { readonly type: "leader"; readonly leads: boolean };
 

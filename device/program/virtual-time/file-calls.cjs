@@ -1,34 +1,36 @@
 "use strict";
 /**
- * Reports each system call that changes the node's data directory, and blocks until the bench has looked at its effect. So the
+ * Reports each system call that changes the node's own files, and blocks until the bench has looked at its effect. So the
  * bench knows what was not flushed, and can kill the process between any two calls, even synchronous ones.
  */
 
-/** @import { FileCall, FlushScope } from "../protocol/files.ts" */
+/** @import { DataPath, FileCall, FlushScope } from "../protocol/files.ts" */
 /** @import { FileFunctions, FsBinding, Job, Method, NativePath, Position } from "./internals.ts" */
-const { closeSync, constants, fsyncSync, openSync, readdirSync, realpathSync } = require("node:fs");
-const { basename, dirname, join, relative, resolve, sep } = require("node:path");
-const { isUint8Array } = require("node:util").types;
+const { constants, fstatSync, statSync } = require("node:fs");
+const { basename, dirname, join, sep } = require("node:path");
 const bench = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
+const { absolutePath, isPath, isWithin, layout, withoutLinks } = require("./disk/layout.cjs");
 const { afterSuccess, intercept, nativeBinding } = require("./intercept.cjs");
-const { isReleased } = require("./turns.cjs");
+const { currentStep, isReleased } = require("./turns.cjs");
 
-const { O_APPEND, O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constants;
+const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constants;
 
 /** Set by the bench if the run has faults that stop nodes. */
 const root = defined(process.env["ADRIFT_WATCHED_DATA"]);
 
-/** Modules, the caches of loaders, and devices hold no state of the program. */
-const stateless = /^\/(dev|proc|sys)\/|[\\/](node_modules|tsx-[^\\/]+)[\\/]|\.[cm]?[jt]sx?$|package\.json$/;
-
 /** A command line that runs `sync`, directly or in a shell. */
 const syncCommand = /(^|-c |[;&] *)(\S*\/)?sync($|[ ;&])/;
 
-/** @type {Set<unknown>} The descriptors of the data directory's files. A closed one stays until its number is used again. */
+/** @type {Set<unknown>} The descriptors that the bench knows. A closed one stays until its number is used again. */
 const descriptors = new Set();
-/** @type {Set<string>} The uses of other files that were reported. */
-const reportedOutside = new Set();
+/**
+ * The project's files and folders that are open only for reading, by descriptor. Most are modules, and only a flush through
+ * such a descriptor matters. So they are reported late: before a flush, or a rename that would outdate their paths.
+ *
+ * @type {Map<number, { file: string, call: FileCall }>}
+ */
+const readers = new Map();
 
 /**
  * The reports for each native function, from its arguments and its result.
@@ -68,41 +70,55 @@ const reporters = {
 function reportFileCalls(binding) {
   for (const [name, reporter] of Object.entries(/** @type {Record<string, Method>} */ (reporters))) {
     intercept(binding, name, (call, args) => {
-      if (!isReleased() && (descriptors.has(args[0]) || isInside(args[0]) || isInside(args[1]))) bench.awaitStart();
+      if (name === "rename" || (name.endsWith("sync") && !descriptors.has(args[0]))) reportReaders();
+      if (!isReleased() && currentStep() === 0 && concernsNode(name, args)) bench.awaitStart();
       return afterSuccess(binding, call, args, (result) => reporter(args, result));
     });
   }
   splitWriteFileSync(binding);
-  reportJobs(binding, "ReadFileJob", ([path]) => noteOutside(path, "read"));
   reportJobs(binding, "CpDirJob", ([, path]) => noteChange("copy", path));
   followSyncCommand();
 }
 
-/** The command `sync` flushes in another process, where no call is intercepted. So this one flushes the data directory too. */
+/** The command `sync` flushes in another process, where no call is intercepted. */
 function followSyncCommand() {
   const binding = nativeBinding("spawn_sync");
   if (binding === null) return;
   intercept(binding, "spawn", (spawn, [options]) => {
     const result = spawn(options);
-    if (result.status === 0 && syncCommand.test(options.args.join(" "))) flushTree(root);
+    if (result.status === 0 && syncCommand.test(options.args.join(" "))) report({ call: "sync" });
     return result;
   });
 }
 
-/** @param {string} folder */
-function flushTree(folder) {
-  for (const entry of readdirSync(folder, { withFileTypes: true })) {
-    if (entry.isDirectory()) flushTree(join(folder, entry.name));
-    else if (entry.isFile()) flush(join(folder, entry.name));
-  }
-  flush(folder);
+/** @type {(name: string, args: unknown[]) => boolean} Whether a call changes the node's files, or opens one in its data directory. */
+function concernsNode(name, [first, second]) {
+  if (descriptors.has(first)) return true;
+  if (/^(open|readFile)/.test(name) && isReadOnly(Number(second))) return (ownPath(first) ?? ["."])[0] !== ".";
+  return ownName(first) !== null || (!name.startsWith("write") && ownName(second) !== null);
 }
 
-/** @param {string} path */
-function flush(path) {
-  const descriptor = openSync(path, "r");
-  fsyncSync(descriptor);
-  closeSync(descriptor);
+/** @param {number} flags */
+function isReadOnly(flags) {
+  return (flags & (O_WRONLY | O_RDWR | O_CREAT | O_TRUNC)) === 0;
+}
+
+function reportReaders() {
+  for (const [descriptor, { file, call }] of readers) {
+    readers.delete(descriptor);
+    if (!isOpenAs(descriptor, file)) continue;
+    descriptors.add(descriptor);
+    report(call);
+  }
+}
+
+/** @type {(descriptor: number, file: string) => boolean} */
+function isOpenAs(descriptor, file) {
+  try {
+    return fstatSync(descriptor).ino === statSync(file).ino;
+  } catch {
+    return false;
+  }
 }
 
 /**
@@ -147,25 +163,22 @@ function splitWriteFileSync(binding) {
 
 /** @type {(given: NativePath, flags: number, descriptor: number | null) => void} */
 function noteOpen(given, flags, descriptor) {
-  const path = isInside(given) ? pathInside(realpathSync.native(/** @type {string | Buffer} */ (given))) : null;
+  const path = ownPath(given);
   descriptors.delete(descriptor);
-  if (path === null) {
-    if (flags & (O_WRONLY | O_RDWR | O_APPEND)) noteOutside(given, "write");
-    if (!(flags & O_WRONLY)) noteOutside(given, "read");
+  if (descriptor !== null) readers.delete(descriptor);
+  if (path === null) return;
+  /** @param {number} flag */
+  const has = (flag) => (flags & flag) !== 0;
+  // On Linux, O_SYNC includes the bit of O_DSYNC.
+  const flushes = has(O_SYNC & ~O_DSYNC) ? "all" : has(O_DSYNC) ? "data" : null;
+  /** @type {FileCall} */
+  const call = { call: "open", path, descriptor, creates: has(O_CREAT), truncates: has(O_TRUNC), flushes };
+  if (path[0] === "." && isReadOnly(flags)) {
+    if (descriptor !== null) readers.set(descriptor, { file: absolutePath(given), call });
     return;
   }
   if (descriptor !== null) descriptors.add(descriptor);
-  /** @param {number} flag */
-  const has = (flag) => (flags & flag) !== 0;
-  report({
-    call: "open",
-    path,
-    descriptor,
-    creates: has(O_CREAT),
-    truncates: has(O_TRUNC),
-    // On Linux, O_SYNC includes the bit of O_DSYNC.
-    flushes: has(O_SYNC & ~O_DSYNC) ? "all" : has(O_DSYNC) ? "data" : null,
-  });
+  report(call);
 }
 
 /** @type {(descriptor: number, position: Position, length: number) => void} */
@@ -181,29 +194,15 @@ function noteFlush(descriptor, scope) {
 
 /** @type {(call: "rename" | "link", from: NativePath, to: NativePath) => void} */
 function noteNaming(call, from, to) {
-  const [source, path] = [nameInside(from), nameInside(to)];
+  const [source, path] = [ownName(from), ownName(to)];
   if (path !== null) report({ call, source, path });
-  else noteOutside(to, "write");
-  if (path === null && source !== null && call === "rename") report({ call: "remove", path: source });
+  else if (source !== null && call === "rename") report({ call: "remove", path: source });
 }
 
 /** @type {(call: "mkdir" | "remove" | "copy", given: unknown) => void} */
 function noteChange(call, given) {
-  const path = nameInside(given);
+  const path = ownName(given);
   if (path !== null) report({ call, path });
-  else if (call === "copy") noteOutside(given, "write");
-}
-
-/**
- * The bench needs no answer to this, and finds out whether the program keeps state where no power cut reaches it.
- *
- * @type {(given: unknown, use: "read" | "write") => void}
- */
-function noteOutside(given, use) {
-  const path = absolutePath(given);
-  if (isInside(path) || stateless.test(path) || reportedOutside.has(use + path)) return;
-  reportedOutside.add(use + path);
-  bench.send({ type: "outside", use, path });
 }
 
 /** @param {FileCall} call */
@@ -211,33 +210,24 @@ function report(call) {
   if (!isReleased()) bench.ask({ type: "file", ...call });
 }
 
-/** @type {(value: unknown) => value is NativePath} Whether an argument is a path that begins with the data directory. */
-function isInside(value) {
-  return (typeof value === "string" || isUint8Array(value)) && pathInside(absolutePath(value)) !== null;
+/** @type {(given: unknown) => DataPath | null} The file to which an argument leads; `null` unless it is one of the node's own. */
+function ownPath(given) {
+  return isPath(given) ? pathInside(withoutLinks(absolutePath(given))) : null;
 }
 
-/** @type {(given: unknown) => string[] | null} Like `pathInside`, for a name that may be a symbolic link, or gone. */
-function nameInside(given) {
-  if (!isInside(given)) return null;
+/** @type {(given: unknown) => DataPath | null} Like `ownPath`, for a name that may itself be a symbolic link. */
+function ownName(given) {
+  if (!isPath(given)) return null;
   const path = absolutePath(given);
-  try {
-    return pathInside(join(realpathSync.native(dirname(path)), basename(path)));
-  } catch {
-    return pathInside(path);
-  }
+  return pathInside(join(withoutLinks(dirname(path)), basename(path)));
 }
 
-/** @type {(given: string) => string[] | null} The names from the data directory down to an absolute path; `null` if it is outside. */
-function pathInside(given) {
-  // On Windows, Node passes paths with this prefix.
-  const path = given.replace(/^\\\\\?\\/, "");
-  if (path === root) return [];
-  return path.startsWith(root + sep) ? relative(root, path).split(sep) : null;
+/** @type {(path: string) => DataPath | null} */
+function pathInside(path) {
+  /** @param {string} top */
+  const namesBelow = (top) => (path === top ? [] : path.slice(top.length + 1).split(sep));
+  if (isWithin(path, root)) return namesBelow(root);
+  return layout !== null && isWithin(path, layout.project) ? [".", ...namesBelow(layout.project)] : null;
 }
 
-/** @type {(given: unknown) => string} `String` would list the numbers of a plain `Uint8Array`. */
-function absolutePath(given) {
-  return resolve(String(isUint8Array(given) ? Buffer.from(given.buffer, given.byteOffset, given.length) : given));
-}
-
-module.exports = { reportFileCalls };
+module.exports = { report, reportFileCalls };

@@ -25,6 +25,7 @@ function delayFiles() {
   if (binding?.FSReqCallback === undefined) return requestRealTime("runs in a Node.js that hides its file operations");
   for (const name of /** @type {const} */ (["fsync", "fdatasync"])) skipFlushes(binding, name);
   if (process.env["ADRIFT_WATCHED_DATA"]) require("./file-calls.cjs").reportFileCalls(binding);
+  require("./disk/paths.cjs").watchPaths(binding);
   for (const name of Object.keys(binding)) {
     if (name.endsWith("Job")) delayJobs(defined(binding[/** @type {`${string}Job`} */ (name)]));
     else if (/^[a-z]/.test(name)) delaySystemCall(binding, name);

@@ -136,10 +136,30 @@ export type TimedSocket = {
   [slot: symbol]: (NodeJS.Timeout & { _onTimeout?: unknown; _idleTimeout?: number }) | null;
 };
 
-/** A connection of `node:sqlite` or better-sqlite3. */
-export type SqliteConnection = {
-  readonly function?: (name: string, options: object, compute: Method) => void;
-  prepare(sql: string): SqliteStatement;
+/** A native connection. Of each pair of flags, `node:sqlite` has the first, in newer versions, and better-sqlite3 the second. */
+export type SqliteConnection = Partial<Record<"isTransaction" | "inTransaction" | "isOpen", boolean>> & {
+  readonly open?: boolean | Method;
+  readonly function?: Method;
+  prepare(sql: string, ...rest: unknown[]): SqliteStatement;
+};
+
+/** The exports of `node:sqlite`. */
+export type NodeSqlite = { DatabaseSync: Class<SqliteConnection>; StatementSync: Class<SqliteStatement> };
+
+/** The exports of better-sqlite3's add-on. */
+export type BetterSqlite = { Database: Class<SqliteConnection>; Statement: Class<SqliteStatement> };
+
+/** A function of the application. */
+export type SqlFunction = { readonly name: string; readonly deterministic: boolean; readonly compute: Method };
+
+/** Either library. */
+export type SqliteLibrary = Readonly<BetterSqlite> & {
+  /** Lets the program find another class in the place of `Database`. */
+  replaceDatabase(replacement: Class<SqliteConnection>): void;
+  /** The function takes any number of arguments, with integers as bigints. */
+  define(connection: SqliteConnection, sqlFunction: SqlFunction): void;
+  /** Opens a connection without such functions. Its statements return integers as bigints, which sets them apart from reals. */
+  openPlain(): (sql: string) => SqliteStatement;
 };
 
 /** `node:sqlite` has the first switch for bigints, and better-sqlite3 the second. */

@@ -21,9 +21,15 @@ const isFormerRun = !isDenied && "ADRIFT_FORMER_TIME" in process.env;
 const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dotenv-cli|env-cmd|npm-run-all2?)[\\/]/;
 
 // Worker threads need real time, since loaders such as tsx run in one.
-if (isMainThread && !isDenied && !isTool()) {
+if (!isDenied && "ADRIFT_REAL_TIME" in process.env) watchFilesOnly();
+else if (isMainThread && !isDenied && !isTool()) {
   if (isFormerRun) require("./former.cjs");
   else if (readsFromBench()) install();
+  else watchFilesOnly();
+}
+
+function watchFilesOnly() {
+  if (!isLauncher()) require("./disk/real-time.cjs").watchFilesOnly();
 }
 
 /** Whether this process is a launcher such as npx, which needs real time. */
@@ -31,6 +37,10 @@ function isTool() {
   if (process.env["ADRIFT_NETWORK"] !== "server") {
     return /[\\/]node_modules[\\/]/.test(entry) && (isFormerRun || !usesServe());
   }
+  return isLauncher();
+}
+
+function isLauncher() {
   try {
     return launchers.test(realpathSync(entry));
   } catch {
@@ -70,7 +80,8 @@ function install() {
   const hasNetwork = "ADRIFT_NETWORK" in process.env && require("./sockets/index.cjs").simulateSockets();
   require("./outside.cjs").watchOutside(hasNetwork);
   require("./channels.cjs").unrefChannels();
-  // The ledger of timestamps needs the real clock, and the real file operations.
+  // The journal and the ledger of timestamps need the real clock, and the real file operations.
+  require("./disk/journal.cjs").beginJournal();
   require("./timestamps/index.cjs").replaceTimestamps();
   require("./clocks.cjs").replaceClocks();
   require("./randomness.cjs").replaceRandomness();

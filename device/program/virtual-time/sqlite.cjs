@@ -5,19 +5,19 @@
  * time, and lets a plain connection compute the result.
  */
 
-/** @import { Class, Method, SqliteConnection, SqliteStatement } from "./internals.ts" */
+/** @import { Method, SqlFunction, SqliteConnection, SqliteLibrary, SqliteStatement } from "./internals.ts" */
 const { readFileSync } = require("node:fs");
 const { basename } = require("node:path");
 const { requestRealTime } = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
-const { intercept, withoutWarnings } = require("./intercept.cjs");
+const { findSqlite } = require("./disk/sqlite-libraries.cjs");
+const { followStatements } = require("./disk/sqlite-statements.cjs");
+const { intercept } = require("./intercept.cjs");
 const { createRandom } = require("./seeded.cjs");
 
 const random = createRandom("sqlite/");
 
-/** @typedef {Class<SqliteConnection>} Database */
 /** @typedef {(name: string, args: unknown[]) => unknown} Calculator Calls a built-in function of SQLite. */
-/** @typedef {{ name: string, deterministic: boolean, compute: Method }} SqlFunction */
 
 /**
  * For each date function, the positions of its time values. If the first is omitted, it means "now".
@@ -39,43 +39,25 @@ const keywords = { current_date: "date", current_time: "time", current_timestamp
 
 /** Covers `node:sqlite` and better-sqlite3. Any other add-on with SQLite needs real time. */
 function adaptSqlite() {
-  const builtIn = /** @type {{ DatabaseSync: Database } | undefined} */ (
-    withoutWarnings(() => process.getBuiltinModule?.("node:sqlite"))
+  /** @type {(file: string, statement: string) => void} */
+  const reportCommit = (file, statement) => require("./file-calls.cjs").report({ call: "commit", file, statement });
+  findSqlite(
+    (library) => {
+      defineFunctions(library);
+      followStatements(library, process.env["ADRIFT_WATCHED_DATA"] ? reportCommit : null);
+    },
+    (path) => {
+      if (readFileSync(path).includes("SQLite format 3"))
+        requestRealTime(`uses the add-on ${basename(path)}, whose SQLite reads the real clock`);
+    },
   );
-  if (builtIn !== undefined) adapt(builtIn.DatabaseSync, (statement) => statement.setReadBigInts(true));
-  intercept(process, "dlopen", (load, args) => {
-    load(...args);
-    const [, path] = args;
-    const Database = basename(path) === "better_sqlite3.node" ? findBetterSqlite() : undefined;
-    if (Database !== undefined) adapt(Database, (statement) => statement.safeIntegers(true));
-    else if (readFileSync(path).includes("SQLite format 3")) {
-      requestRealTime(`uses the add-on ${basename(path)}, whose SQLite reads the real clock`);
-    }
-  });
 }
 
-/**
- * The class loads its add-on when it opens the first database, so it is the latest such module.
- *
- * @type {() => Database | undefined}
- */
-function findBetterSqlite() {
-  const files = Object.keys(require.cache).filter((file) =>
-    /better-sqlite3[^\\/]*[\\/]lib[\\/]database\.js$/.test(file),
-  );
-  return require.cache[files.at(-1) ?? ""]?.exports;
-}
-
-/**
- * Defines the functions on each connection of a class, before its first use.
- *
- * @param {Database} Database
- * @param {(statement: SqliteStatement) => void} keepIntegers Makes a statement return integers as bigints, which tells them from reals.
- */
-function adapt(Database, keepIntegers) {
-  const { prototype } = Database;
-  const { function: define, prepare } = prototype;
-  const functions = functionsWith(createCalculator(Database, prepare, keepIntegers));
+/** @type {(library: SqliteLibrary) => void} Defines the functions on each connection, before its first use. */
+function defineFunctions(library) {
+  const { prototype } = library.Database;
+  const calculate = createCalculator(library);
+  const functions = functionsWith(calculate);
   /** @type {WeakSet<SqliteConnection>} The open connections that have the functions. */
   const adapted = new WeakSet();
   /** @type {(call: Method, args: unknown[], connection: SqliteConnection) => unknown} */
@@ -83,18 +65,19 @@ function adapt(Database, keepIntegers) {
     // Without that trust, SQLite refuses functions of the application in a schema.
     const isDistrustful = typeof args[0] === "string" && /trusted_schema/i.test(args[0]);
     if (isDistrustful) requestRealTime("sets trusted_schema, with which SQLite reads the real clock");
-    if (define === undefined) requestRealTime("uses a node:sqlite that reads the real clock, as before Node 22.13");
-    else if (!adapted.has(connection)) {
-      for (const { name, deterministic, compute } of functions) {
-        // The two libraries have different names for the last option.
-        const options = { deterministic, varargs: true, useBigIntArguments: true, safeIntegers: true };
-        define.call(connection, name, options, compute);
-      }
+    if (adapted.has(connection) || connection.isOpen === false || connection.open === false) return call(...args);
+    try {
+      calculate("abs", [0]);
+      for (const each of functions) library.define(connection, each);
       adapted.add(connection);
+    } catch {
+      requestRealTime(
+        "uses a version of SQLite's library that reads the real clock, such as node:sqlite before Node 22.13",
+      );
     }
     return call(...args);
   };
-  for (const name of ["prepare", "exec", "pragma", "function", "aggregate", "createTagStore", "applyChangeset"]) {
+  for (const name of ["prepare", "exec", "function", "aggregate", "createTagStore", "applyChangeset"]) {
     intercept(prototype, name, use);
   }
   intercept(prototype, "open", (open, args, connection) => {
@@ -103,19 +86,16 @@ function adapt(Database, keepIntegers) {
   });
 }
 
-/** @type {(Database: Database, prepare: SqliteConnection["prepare"], keepIntegers: (statement: SqliteStatement) => void) => Calculator} */
-function createCalculator(Database, prepare, keepIntegers) {
-  /** @type {SqliteConnection | undefined} */
-  let connection;
+/** @type {(library: SqliteLibrary) => Calculator} */
+function createCalculator({ openPlain }) {
+  /** @type {ReturnType<typeof openPlain> | undefined} */
+  let prepare;
   /** @type {Map<string, SqliteStatement>} */
   const statements = new Map();
   return (name, args) => {
     const sql = `select ${name}(${args.map(() => "?").join()}) as result`;
-    if (!statements.has(sql)) {
-      connection ??= new Database(":memory:");
-      statements.set(sql, prepare.call(connection, sql));
-      keepIntegers(defined(statements.get(sql)));
-    }
+    prepare ??= openPlain();
+    if (!statements.has(sql)) statements.set(sql, prepare(sql));
     return defined(statements.get(sql)).get(...args).result;
   };
 }

@@ -8,7 +8,6 @@ import { orElse } from "../../../base/file-system.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../programs/failures.ts";
 import { type HostTools, ProcessHost } from "../../programs/process/host.ts";
 import { messageIds } from "../../programs/process/message-ids.ts";
-import { OutsideFiles } from "../../programs/process/outside-files.ts";
 import type { Happening, NetworkSetup } from "../protocol.ts";
 import { ipAddressesIn } from "./node-addresses.ts";
 import { dataFolder, type Workspace } from "./workspace.ts";
@@ -152,8 +151,7 @@ export class RunningNode {
           this.saved = state;
         },
         // A confined program has no lasting files elsewhere and no network. Tunnels are the network that faults affect.
-        ...(this.#workspace.unconfined !== null &&
-          this.#network?.kind !== "tunnels" && { outsideFiles: new OutsideFiles() }),
+        ...(this.#workspace.unconfined !== null && this.#network?.kind !== "tunnels" && { hasFaults: true }),
         ...(this.#network !== null && this.#toolsForServer(this.#network)),
       },
       {

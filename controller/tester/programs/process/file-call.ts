@@ -4,7 +4,8 @@ import { z } from "zod";
 import type { FileCall } from "../../../../device/program/protocol/files.ts";
 
 /** The bench writes to such paths, so none may lead outside. */
-const path = z.array(z.string().refine((name) => !/^\.{0,2}$|[/\0]/.test(name) && !/(^|\\)\.\.(\\|$)/.test(name)));
+const name = z.string().refine((text) => !/^\.{0,2}$|[/\0]/.test(text) && !/(^|\\)\.\.(\\|$)/.test(text));
+const path = z.union([z.array(name), z.tuple([z.literal(".")], name)]);
 const descriptor = z.int();
 const size = z.int().nonnegative();
 const scope = z.literal(["all", "data"]);
@@ -23,6 +24,8 @@ const fileCall: z.ZodType<FileCall> = z.discriminatedUnion("call", [
   z.object({ call: z.literal("flush"), descriptor, scope }),
   z.object({ call: z.literal(["rename", "link"]), source: path.nullable(), path }),
   z.object({ call: z.literal(["mkdir", "remove", "copy"]), path }),
+  z.object({ call: z.literal("sync") }),
+  z.object({ call: z.literal("commit"), file: z.string(), statement: z.string() }),
 ]);
 
 /** `null` if the body is no such report. */

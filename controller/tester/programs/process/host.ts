@@ -15,8 +15,7 @@ import type { ProgramCommand } from "../command.ts";
 import { EndlessTurn, NodeFailure, OutsideWorld, obstacleIn } from "../failures.ts";
 import type { HostListener } from "../host-listener.ts";
 import { parseFileCall } from "./file-call.ts";
-import { findBypasses } from "./open-resources.ts";
-import type { OutsideFiles } from "./outside-files.ts";
+import { findBypasses, findOpenFiles, type OpenFile } from "./open-resources.ts";
 import { parseMessage } from "./parse-message.ts";
 import { Supervisor } from "./supervisor.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
@@ -38,8 +37,10 @@ export type HostTools = {
   readonly initFields?: Body | undefined;
   /** Default: `forStart`. */
   readonly startAllowance?: Allowance | undefined;
-  /** Set if the run has faults. The host then looks for bypasses. */
-  readonly outsideFiles?: OutsideFiles | undefined;
+  /** Whether the run has faults. The host then looks for bypasses. */
+  readonly hasFaults?: boolean;
+  /** Called before the program is killed, with the files that it has open outside its own folders. */
+  readonly onOpenFiles?: (files: readonly OpenFile[]) => void;
   /** Whether the start and the turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
@@ -139,10 +140,7 @@ export class ProcessHost implements Host {
   }
 
   kill(): void {
-    if (this.#tools.outsideFiles !== undefined) {
-      for (const way of findBypasses(this.#process.pids, this.#command.environment["ADRIFT_DATA"]))
-        this.#noteBypass(way);
-    }
+    if (this.#tools.hasFaults === true || this.#tools.onOpenFiles !== undefined) this.#inspect();
     this.#process.kill();
     this.#open = null;
   }
@@ -159,6 +157,18 @@ export class ProcessHost implements Host {
   /** See `Supervisor.isHeldUp`. */
   setHeldUp(isHeldUp: boolean): void {
     this.#process.isHeldUp = isHeldUp;
+  }
+
+  #inspect(): void {
+    const { environment, copy } = this.#command;
+    const { pids } = this.#process;
+    const files = findOpenFiles(
+      pids,
+      [environment["ADRIFT_DATA"], copy?.top].flatMap((folder) => folder ?? []),
+    );
+    this.#tools.onOpenFiles?.(files);
+    if (this.#tools.hasFaults === true)
+      for (const way of findBypasses(pids, files, this.#isPreloaded)) this.#noteBypass(way);
   }
 
   #setLimit(begun: BegunTurn): void {
@@ -231,7 +241,6 @@ export class ProcessHost implements Host {
     if (body.type === "caveat") this.#listener.onCaveat?.(String(body.caveat));
     if (body.type === "save") this.#save(body);
     if (body.type === "file") this.#noteFileCall(body);
-    if (body.type === "outside") this.#noteOutsideFile(body.use, String(body.path));
     if (body.type === "socket" && this.#isPreloaded)
       this.#open?.messages.push({ src: this.#start.id, dest: "bench", body });
     if (body.type === "leader") this.#noteLeader(body);
@@ -264,11 +273,6 @@ export class ProcessHost implements Host {
     // Even a synchronous handler is unfinished now, and may have reported what it had yet to store.
     this.#noteAwaiting(true);
     this.#end({ messages: open.messages, wakeMs: null, ...(open.save !== undefined && { save: open.save }) });
-  }
-
-  #noteOutsideFile(use: unknown, file: string): void {
-    if (this.#tools.outsideFiles?.note(this.#start.id, this, use, file))
-      this.#noteBypass({ way: "outside files", file });
   }
 
   #noteBypass(way: BypassWay): void {

@@ -1,16 +1,56 @@
 /** Looks at the sockets and files that a program has open, for the ways in which it can escape a fault. Only on Linux. */
 
 import { constants, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
-import { sep } from "node:path";
-import { orElse } from "../../../base/file-system.ts";
+import { isWithin, orElse } from "../../../base/file-system.ts";
 import type { BypassWay } from "../bypass.ts";
+
+const { O_APPEND, O_RDWR, O_WRONLY } = constants;
 
 /** A line of `/proc/net/tcp` or one of its siblings. */
 type InternetSocket = { readonly ports: readonly string[]; readonly isListening: boolean; readonly inode: string };
 
-/** @param pids All processes of the program. @param dataDirectory Its files in there are no bypass. */
-export function findBypasses(pids: readonly number[], dataDirectory: string | undefined): readonly BypassWay[] {
-  const open = pids.flatMap((pid) =>
+/** A file that a program has open. `appends` if it writes only at the end, as to a log. */
+export type OpenFile = {
+  readonly path: string;
+  readonly reads: boolean;
+  readonly writes: boolean;
+  readonly appends: boolean;
+};
+
+type Descriptor = { readonly pid: number; readonly descriptor: string; readonly target: string };
+
+/**
+ * @param pids All processes of the program.
+ * @param files The result of `findOpenFiles`.
+ * @param isJournaled Whether the preload records if the program reads a file to which it appends.
+ */
+export function findBypasses(
+  pids: readonly number[],
+  files: readonly OpenFile[],
+  isJournaled: boolean,
+): readonly BypassWay[] {
+  const inodes = new Set(descriptorsOf(pids).flatMap(({ target }) => /^socket:\[(\d+)]$/.exec(target)?.[1] ?? []));
+  const database = files.find(({ reads, writes, appends }) => reads && writes && !(appends && isJournaled));
+  const sockets = inodes.size === 0 ? null : socketUse(`/proc/${pids[0]}/net`, inodes);
+  return [
+    ...(sockets === null ? [] : [{ way: sockets }]),
+    ...(database === undefined ? [] : [{ way: "outside files", file: database.path } as const]),
+  ];
+}
+
+/** The regular files that these processes have open outside some folders. A temporary file has no name. */
+export function findOpenFiles(pids: readonly number[], ownFolders: readonly string[]): readonly OpenFile[] {
+  return descriptorsOf(pids)
+    .filter(
+      ({ target }) => /^\/(?!(dev(?!\/shm\/)|proc|sys)\/)/.test(target) && !/\(deleted\)$|\/hsperfdata_/.test(target),
+    )
+    .filter(({ target }) => !ownFolders.some((folder) => isWithin(target, folder)))
+    .filter(({ target }) => orElse(() => statSync(target).isFile(), false))
+    .map((open) => ({ path: open.target, ...accessOf(open) }));
+}
+
+function descriptorsOf(pids: readonly number[]): readonly Descriptor[] {
+  return pids.flatMap((pid) =>
     orElse(() => readdirSync(`/proc/${pid}/fd`), [])
       .filter((descriptor) => Number(descriptor) > 2)
       .map((descriptor) => ({
@@ -19,15 +59,6 @@ export function findBypasses(pids: readonly number[], dataDirectory: string | un
         target: orElse(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), ""),
       })),
   );
-  const inodes = new Set(open.flatMap(({ target }) => /^socket:\[(\d+)]$/.exec(target)?.[1] ?? []));
-  const database = open.find(
-    ({ pid, descriptor, target }) => !target.startsWith(dataDirectory + sep) && isDatabase(pid, descriptor, target),
-  );
-  const sockets = inodes.size === 0 ? null : socketUse(`/proc/${pids[0]}/net`, inodes);
-  return [
-    ...(sockets === null ? [] : [{ way: sockets }]),
-    ...(database === undefined ? [] : [{ way: "outside files", file: database.target } as const]),
-  ];
 }
 
 /** The test's clients use no sockets, so a connection to a node's port comes from another node. Linux lists it for a minute after its end. */
@@ -56,10 +87,9 @@ function rowsOf(table: string): readonly (readonly string[])[] {
   return lines.map((line) => line.trim().split(/\s+/));
 }
 
-/** A log is open only for writing, and a temporary file has no name. */
-function isDatabase(pid: number, descriptor: string, target: string): boolean {
-  if (!/^\/(?!(dev|proc|sys)\/)/.test(target) || /\(deleted\)$|\/hsperfdata_/.test(target)) return false;
+function accessOf({ pid, descriptor }: Descriptor): Omit<OpenFile, "path"> {
   const info = orElse(() => readFileSync(`/proc/${pid}/fdinfo/${descriptor}`, "latin1"), "");
   const flags = Number.parseInt(/^flags:\s*(\d+)/m.exec(info)?.[1] ?? "0", 8);
-  return (flags & constants.O_RDWR) !== 0 && orElse(() => statSync(target).isFile(), false);
+  const has = (flag: number): boolean => (flags & flag) !== 0;
+  return { reads: !has(O_WRONLY), writes: has(O_WRONLY | O_RDWR), appends: has(O_APPEND) };
 }

@@ -1,8 +1,10 @@
 /** Runs a learner's program as a process, and reports its output, errors and exit. */
 
+import { isUtf8 } from "node:buffer";
 import type { ChildProcess, StdioOptions } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Readable, Transform } from "node:stream";
+import { pathToFileURL } from "node:url";
 import { spawn } from "cross-spawn";
 import { platform } from "../../../../device/board/platform.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
@@ -96,7 +98,7 @@ export class Supervisor {
     this.#messages = messages instanceof Readable ? messages : null;
     const logs = [child.stderr, ownsOutput ? child.stdout : (shared?.log ?? null)].filter((stream) => stream !== null);
     for (const stream of logs) {
-      const input = stream.pipe(breakingLongLines());
+      const input = stream.pipe(breakingLongLines((text) => withUsersPaths(text, command)));
       log.follow(null, input);
       createInterface({ input }).on("line", (line) => this.#noteLogLine(line, stream === child.stderr));
     }
@@ -236,20 +238,29 @@ function withoutStackTrace({ name, lastErrors }: NodeFailure): Pick<NodeFailure,
 }
 
 /** Error messages are part of a run's fingerprint, but temporary folders differ in each run. */
-function withStablePaths(line: string, { environment, bundleFolder }: ProgramCommand): string {
-  const dataDirectory = environment["ADRIFT_DATA"];
+function withStablePaths(given: string, command: ProgramCommand): string {
+  const { environment, bundleFolder, copy } = command;
+  const [dataDirectory, temporary] = [environment["ADRIFT_DATA"], copy && environment["TMPDIR"]];
+  const line = withUsersPaths(temporary ? given.replaceAll(temporary, "$TMPDIR") : given, command);
   const stable = dataDirectory ? line.replaceAll(dataDirectory, "$ADRIFT_DATA") : line;
   return bundleFolder === undefined ? stable : stable.replaceAll(bundleFolder, "adrift-program");
 }
 
-/** Breaks lines of a log that do not end, which readers would otherwise collect until memory is full. */
-function breakingLongLines(): Transform {
+/** Stack traces must name the user's files, and not their copies. Those of ES modules have URLs. */
+function withUsersPaths(text: string, { copy }: ProgramCommand): string {
+  if (copy === undefined) return text;
+  const { root, original } = copy;
+  return text.replaceAll(pathToFileURL(root).href, pathToFileURL(original).href).replaceAll(root, original);
+}
+
+/** Breaks lines of a log that do not end, which readers would otherwise collect until memory is full. Rewrites each chunk of text. */
+function breakingLongLines(rewrite: (text: string) => string): Transform {
   let lineBytes = 0;
   return new Transform({
     transform(bytes: Buffer, _encoding, done) {
       const end = bytes.lastIndexOf("\n");
       lineBytes = end === -1 ? lineBytes + bytes.length : bytes.length - end - 1;
-      this.push(bytes);
+      this.push(isUtf8(bytes) ? rewrite(bytes.toString()) : bytes);
       if (lineBytes > errorLineBytesMax) {
         this.push("\n");
         lineBytes = 0;

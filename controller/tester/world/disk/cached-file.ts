@@ -24,14 +24,25 @@ const blockBytes = 1_024;
 /** A regular file. */
 export class CachedFile {
   readonly kind = "file";
-  #cached = new Content();
-  readonly #stored = new Content();
-  /** The changes since the last flush, in order. Applied to `#stored`, they give `#cached`. */
+  /** Reads the content of a file that the project has; `null` for a new file, and after the first change. */
+  #readOriginal: (() => Uint8Array) | null;
+  /** `null` until they are needed, since a program leaves most files of its project alone. */
+  #loaded: { cached: Content; readonly stored: Content } | null = null;
+  /** The changes since the last flush, in order. Applied to the stored content, they give the cached one. */
   #unflushed: Change[] = [];
+
+  constructor(readOriginal: (() => Uint8Array) | null = null) {
+    this.#readOriginal = readOriginal;
+  }
+
+  /** Whether it is a file of the project that has never been changed. */
+  get isOriginal(): boolean {
+    return this.#readOriginal !== null;
+  }
 
   /** What a program reads. Valid until the next change. */
   get bytes(): Uint8Array {
-    return this.#cached.bytes;
+    return this.#contents.cached.bytes;
   }
 
   /** Whether the unflushed changes, if any, need neither a new size nor a new block. */
@@ -40,7 +51,8 @@ export class CachedFile {
   }
 
   change(change: Change): void {
-    this.#cached.apply(change);
+    this.#contents.cached.apply(change);
+    this.#readOriginal = null;
     this.#unflushed.push(change);
   }
 
@@ -64,8 +76,20 @@ export class CachedFile {
       const fate = kept.has(piece) ? "kept" : isHole ? "torn" : "lost";
       fates.set(change, (fates.get(change) ?? fate) === fate ? fate : "torn");
     }
-    this.#cached = this.#stored.copy();
+    this.#contents.cached = this.#stored.copy();
     return fates;
+  }
+
+  get #stored(): Content {
+    return this.#contents.stored;
+  }
+
+  get #contents(): { cached: Content; readonly stored: Content } {
+    if (this.#loaded !== null) return this.#loaded;
+    const stored = new Content();
+    stored.apply({ kind: "write", path: [], position: 0, bytes: this.#readOriginal?.() ?? new Uint8Array(0) });
+    this.#loaded = { cached: stored.copy(), stored };
+    return this.#loaded;
   }
 }
 

@@ -1,12 +1,11 @@
 /** Turns a program's system calls into operations, by looking at what they have done to the real files. */
 
 import { existsSync, lstatSync, readFileSync, readlinkSync, statSync } from "node:fs";
-import { join } from "node:path";
 import type { FileCall, FlushScope } from "../../../../device/program/protocol/files.ts";
 import { readBytes } from "../../../base/file-system.ts";
 import type { FileTree, Inode } from "./file-tree.ts";
-import type { Operation, Path } from "./operation.ts";
-import { realEntries } from "./real-files.ts";
+import { type Operation, type Path, projectName } from "./operation.ts";
+import type { RealFiles } from "./real-files.ts";
 
 /** Thrown if the real files have changed without a report, as by a native add-on or another process. */
 export class UnreportedChange extends Error {
@@ -25,13 +24,13 @@ type Call<Name> = FileCall & { readonly call: Name };
 
 /** The decoder of one process. Each operation must be applied to the tree before the next one is taken. */
 export class CallDecoder {
-  readonly #root: string;
+  readonly #files: RealFiles;
   readonly #tree: FileTree;
   /** By descriptor. A closed one stays until its number is used again. */
   readonly #openFiles = new Map<number, OpenFile>();
 
-  constructor(root: string, tree: FileTree) {
-    this.#root = root;
+  constructor(files: RealFiles, tree: FileTree) {
+    this.#files = files;
     this.#tree = tree;
   }
 
@@ -54,6 +53,10 @@ export class CallDecoder {
         return yield* this.#remove(call.path);
       case "copy":
         return yield* this.#copy(call.path);
+      case "sync":
+        return yield* this.#flushAll();
+      case "commit":
+        return yield { kind: "commit", path: [call.file], statement: call.statement };
       default:
         return call satisfies never;
     }
@@ -90,7 +93,7 @@ export class CallDecoder {
   }
 
   *#written(path: Path, before: Uint8Array, { position: given, length }: Call<"write">): Generator<Operation> {
-    const file = join(this.#root, ...path);
+    const file = this.#files.locate(path);
     // An append ignores the given position.
     const position = this.#sizeOf(path) === before.length + length ? before.length : given;
     if (position !== null) {
@@ -104,6 +107,13 @@ export class CallDecoder {
     if (first !== -1) yield { kind: "write", path, position: first, bytes: after.subarray(first, last + 1) };
   }
 
+  *#flushAll(): Generator<Operation> {
+    const entries = [...this.#tree.entries()].reverse();
+    const written = entries.filter(([, inode]) => inode.kind === "file" && !inode.isOriginal);
+    const changed = entries.filter(([, inode]) => inode.kind === "directory" && this.#tree.hasUnstoredNames(inode));
+    for (const [path] of [...written, ...changed]) yield { kind: "flush", path };
+  }
+
   *#makeDirectories(path: Path): Generator<Operation> {
     for (let depth = 1; depth <= path.length; depth += 1) {
       const above = path.slice(0, depth);
@@ -113,7 +123,7 @@ export class CallDecoder {
 
   *#remove(top: Path): Generator<Operation> {
     for (const [path] of [...this.#tree.entries(top)].reverse()) {
-      const isGone = lstatSync(join(this.#root, ...path), { throwIfNoEntry: false }) === undefined;
+      const isGone = lstatSync(this.#files.locate(path), { throwIfNoEntry: false }) === undefined;
       if (isGone && path.length > 0) yield { kind: "remove", path };
     }
   }
@@ -121,8 +131,9 @@ export class CallDecoder {
   /** A copy overwrites an existing file in place, as a program's own `open` and `write` would. */
   *#copy(top: Path): Generator<Operation> {
     yield* this.#makeDirectories(top.slice(0, -1));
-    for (const [path, stats] of realEntries(this.#root, top)) {
-      const [file, inode] = [join(this.#root, ...path), this.#tree.find(path)];
+    for (const [path, stats] of this.#files.entries(top)) {
+      if (top.length === 0 && path[0] === projectName) continue;
+      const [file, inode] = [this.#files.locate(path), this.#tree.find(path)];
       if (stats.isDirectory()) yield* this.#makeDirectories(path);
       else if (stats.isSymbolicLink()) yield { kind: "symlink", path, target: readlinkSync(file) };
       else {
@@ -143,7 +154,7 @@ export class CallDecoder {
   }
 
   #sizeOf(path: Path): number {
-    const file = join(this.#root, ...path);
+    const file = this.#files.locate(path);
     if (!existsSync(file)) throw new UnreportedChange(path);
     return statSync(file).size;
   }

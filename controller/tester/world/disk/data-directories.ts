@@ -1,20 +1,42 @@
-/** Gives each node's process a directory whose files survive a crash, but not the run. */
+/** Gives each node's process files of its own, which survive a crash, but not the run. */
 
-import { mkdirSync, mkdtempSync, realpathSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { errorCode, messageOf } from "../../../../device/errors.ts";
+import type { FileLayout } from "../../../../device/program/protocol/files.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { orElse, removePath } from "../../../base/file-system.ts";
+import { UserError } from "../../../base/shell.ts";
+import { grouped } from "../../../base/words.ts";
+import type { Bypass } from "../../programs/bypass.ts";
 import type { ProgramCommand } from "../../programs/command.ts";
+import type { OpenFile } from "../../programs/process/open-resources.ts";
+import { NodeFolder } from "./copies/node-folder.ts";
+import { copyLimits } from "./copies/project-listing.ts";
+import { type FolderSet, TestFolders } from "./copies/test-folders.ts";
+import { readWrittenFiles } from "./copies/written-files.ts";
 import { DataDirectory } from "./data-directory.ts";
+import type { WrittenFiles } from "./node-directory.ts";
+import { takeJournal, usesOfOpenFiles } from "./outside-journal.ts";
 
-/** The data directories of one run. */
+/** What the nodes of a run have done with files. */
+export type FileFindings = {
+  readonly written: readonly WrittenFiles[];
+  readonly bypasses: readonly Bypass[];
+  /** Why the run can have no verdict, if data has or may have passed between nodes or runs through a file. */
+  readonly sharing: string | null;
+};
+
+/** The nodes' files in one run. */
 export class DataDirectories {
   readonly #cleanup: CleanupProcess;
   readonly #isWatched: boolean;
   readonly #byNode = new Map<string, DataDirectory>();
-  /** `null` until a process needs it. */
-  #root: string | null = null;
+  /** `null` until a process needs it, and after the end. */
+  #borrowed: { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number } | null = null;
+  /** How many processes were started. */
+  #starts = 0;
+  readonly #openFiles: (OpenFile & { readonly node: string })[] = [];
 
   /** @param isWatched Whether Node.js programs in virtual time report their file operations. */
   constructor(cleanup: CleanupProcess, isWatched = false) {
@@ -27,23 +49,109 @@ export class DataDirectories {
     return this.#byNode.get(node);
   }
 
-  /** The command with the node's directory in `ADRIFT_DATA`. */
+  /** The command for one start of a node, in its copy of the project. @throws {UserError} if that cannot be made */
   commandFor(node: string, command: ProgramCommand): ProgramCommand {
-    if (this.#root === null) {
-      this.#root = realpathSync.native(mkdtempSync(join(tmpdir(), "adrift-data-")));
-      this.#cleanup.remove(this.#root);
-    }
-    const path = join(this.#root, node);
-    if (!this.#byNode.has(node)) {
-      mkdirSync(path);
-      this.#byNode.set(node, new DataDirectory(path));
-    }
-    const variables = { ADRIFT_DATA: path, ...(this.#isWatched && { ADRIFT_WATCHED_DATA: path }) };
-    return { ...command, environment: { ...command.environment, ...variables } };
+    const { folder, set } = explainingErrors(command, () => this.#folderOf(node, command));
+    if (!this.#byNode.has(node)) this.#byNode.set(node, new DataDirectory(folder.data, folder));
+    if (command.isConfined === true) return command;
+    this.#starts += 1;
+    const { root, top, snapshot } = folder.project;
+    const layout: FileLayout = {
+      node,
+      start: this.#starts,
+      journal: journalOf(set),
+      data: folder.data,
+      project: top,
+      copyRoot: root,
+      originals: snapshot.mapped,
+    };
+    const variables = {
+      ADRIFT_FILES: JSON.stringify(layout),
+      ...(this.#isWatched && { ADRIFT_WATCHED_DATA: folder.data }),
+    };
+    const own = folder.commandOf(command);
+    return { ...own, environment: { ...own.environment, ...variables } };
   }
 
-  /** Frees the space before the next run. If a dying process prevents that, the cleanup process does it in the end. */
-  remove(): void {
-    orElse(() => this.#root !== null && removePath(this.#root), undefined);
+  /** Takes the files outside its own folders that a node has had open at its end. */
+  noteOpenFiles(node: string, files: readonly OpenFile[]): void {
+    this.#openFiles.push(...files.map((file) => ({ ...file, node })));
+  }
+
+  /**
+   * Ends a run whose processes were killed.
+   *
+   * @param wereIdle Whether they were waiting for a turn. Otherwise one may still finish a write, so its folder is not used again.
+   */
+  finish(wereIdle: boolean): FileFindings {
+    if (this.#borrowed === null) return { written: [], bypasses: [], sharing: null };
+    const { from, set, atMs } = this.#borrowed;
+    const { uses, isComplete } = takeJournal(journalOf(set));
+    const { sharing, bypasses } = from.outside.judgeRun([...uses, ...usesOfOpenFiles(this.#openFiles)]);
+    const excess = isComplete ? null : from.snapshot.findChangedExcess(atMs);
+    return { written: this.#giveBack(wereIdle), bypasses, sharing: sharing ?? (excess && excessSentence(excess)) };
+  }
+
+  /** Like `finish`, after a start without requests. What it has written elsewhere counts for the next run. */
+  finishProbe(wasIdle: boolean): void {
+    if (this.#borrowed === null) return;
+    const { uses } = takeJournal(journalOf(this.#borrowed.set));
+    this.#borrowed.from.outside.noteProbe(uses.map((use) => ({ ...use, start: 0 })));
+    this.#giveBack(wasIdle);
+  }
+
+  #folderOf(node: string, command: ProgramCommand): { readonly folder: NodeFolder; readonly set: FolderSet } {
+    if (this.#borrowed === null) {
+      const from = TestFolders.of(this.#cleanup, command);
+      this.#borrowed = { from, set: from.borrow(), atMs: Date.now() };
+    }
+    const { from, set } = this.#borrowed;
+    const folder = set.byNode.get(node) ?? new NodeFolder(from.snapshot, join(set.path, node));
+    set.byNode.set(node, folder);
+    return { folder, set };
+  }
+
+  /** Returns what the nodes have written. If a dying process prevents a removal, the cleanup process does it in the end. */
+  #giveBack(isReusable: boolean): readonly WrittenFiles[] {
+    if (this.#borrowed === null) return [];
+    const { from, set } = this.#borrowed;
+    this.#borrowed = null;
+    const used = [...set.byNode]
+      .filter(([node]) => this.#byNode.has(node))
+      .map(([node, folder]) => ({ node, folder, changes: folder.project.findChanges() }));
+    const written = used.map(({ node, folder, changes }) => readWrittenFiles(node, folder, changes));
+    const resetAll = (): boolean => {
+      for (const { folder, changes } of used) folder.reset(changes);
+      return true;
+    };
+    if (isReusable && orElse(resetAll, false)) from.giveBack(set);
+    else orElse(() => removePath(set.path), undefined);
+    return written;
+  }
+}
+
+function journalOf({ path }: FolderSet): string {
+  return join(path, "outside.jsonl");
+}
+
+function excessSentence(path: string): string {
+  return (
+    `The nodes share ${path}, and may have written to it. Each gets its own copy of only ${grouped(copyLimits.entries)} files or ` +
+    `${copyLimits.mib} MiB of the project. Move the program into a smaller folder, and run the test there.`
+  );
+}
+
+function explainingErrors<Result>({ folder }: ProgramCommand, copy: () => Result): Result {
+  try {
+    return copy();
+  } catch (error) {
+    if (errorCode(error) === "") throw error;
+    const advice = "Free some space there, or set TMPDIR to another folder.";
+    throw new UserError(
+      `The nodes' copies of ${folder} cannot be made in ${tmpdir()}: ${messageOf(error)}. ${advice}`,
+      {
+        cause: error,
+      },
+    );
   }
 }

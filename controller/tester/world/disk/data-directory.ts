@@ -1,5 +1,5 @@
 /**
- * One node's data directory in the simulator. The program works on real files, and a model follows its system calls. When the
+ * One node's files in the simulator. The program works on real files, and a model follows its system calls. When the
  * node is stopped, the model decides what is left, and the real files are rewritten to match.
  *
  * That is sound only while the model has seen every change. So it is compared with the real files first. After a difference it is
@@ -8,11 +8,13 @@
 
 import type { FileCall } from "../../../../device/program/protocol/files.ts";
 import type { Random } from "../../../../device/random.ts";
+import { namesIn } from "../../../base/file-system.ts";
 import { CallDecoder, UnreportedChange } from "./call-decoder.ts";
-import { FileTree } from "./file-tree.ts";
+import type { NodeFolder } from "./copies/node-folder.ts";
+import type { FileTree } from "./file-tree.ts";
 import type { NodeDirectory, StopPoint, StoppedDisk } from "./node-directory.ts";
 import { type Fate, type Operation, operationText, type Path } from "./operation.ts";
-import { findDifference, realEntries, writeTree } from "./real-files.ts";
+import { RealFiles } from "./real-files.ts";
 
 /** Linux checks for a fatal signal between the pages of a write. */
 const pageBytes = 4_096;
@@ -20,11 +22,13 @@ const recentMax = 8;
 /** The model keeps each file in memory twice. */
 const fileBytesMax = 256 << 20;
 
-/** A real directory and its model. */
+/** A node's real files and their model. */
 export class DataDirectory implements NodeDirectory {
-  readonly path: string;
   unfollowed: Path | null = null;
-  #tree = new FileTree();
+  readonly #data: string;
+  readonly #folder: NodeFolder | null;
+  readonly #files: RealFiles;
+  #tree: FileTree;
   /** That of the running process. */
   #decoder: CallDecoder;
   /** The last operations of the running process. */
@@ -32,9 +36,13 @@ export class DataDirectory implements NodeDirectory {
   /** Set if the process is to be stopped within a call. At this path, the real files are ahead of the model. */
   #interrupted: Path | null = null;
 
-  constructor(path: string) {
-    this.path = path;
-    this.#decoder = new CallDecoder(path, this.#tree);
+  /** @param folder Has the node's copy of the project. Without it, only the data directory is followed. */
+  constructor(data: string, folder: NodeFolder | null = null) {
+    this.#data = data;
+    this.#folder = folder;
+    this.#files = new RealFiles(data, folder?.project ?? null);
+    this.#tree = this.#files.createTree();
+    this.#decoder = new CallDecoder(this.#files, this.#tree);
   }
 
   get isDirty(): boolean {
@@ -42,12 +50,12 @@ export class DataDirectory implements NodeDirectory {
   }
 
   get hasFiles(): boolean {
-    const [_root, first] = realEntries(this.path);
-    return first !== undefined;
+    return namesIn(this.#data).length > 0 || (this.#folder?.project.findChanges().length ?? 0) > 0;
   }
 
   follow(call: FileCall, atUs: number, stopsAt: (point: StopPoint) => boolean): boolean {
-    if (this.unfollowed !== null) return false;
+    // A crash after a commit needs no model.
+    if (this.unfollowed !== null && call.call !== "commit") return false;
     try {
       const operations = this.#decoder.operationsOf(call);
       for (let next = operations.next(); !next.done; next = operations.next()) {
@@ -68,12 +76,12 @@ export class DataDirectory implements NodeDirectory {
 
   stop(powerCut: Random | null): StoppedDisk {
     const mayChange = powerCut !== null || this.#interrupted !== null;
-    if (mayChange) this.unfollowed ??= findDifference(this.path, this.#tree, this.#interrupted);
+    if (mayChange) this.unfollowed ??= this.#files.findDifference(this.#tree, this.#interrupted);
     const isFollowed = this.unfollowed === null;
     const fates = powerCut !== null && isFollowed ? this.#tree.cutPower(powerCut) : new Map<Operation, Fate>();
     const damaged = [...fates.values()].filter((fate) => fate !== "kept").length;
-    if (isFollowed && (damaged > 0 || this.#interrupted !== null)) writeTree(this.path, this.#tree);
-    const recent = isFollowed ? this.#recent : [];
+    if (isFollowed && (damaged > 0 || this.#interrupted !== null)) this.#files.write(this.#tree);
+    const recent = this.#recent.filter(({ operation }) => isFollowed || operation.kind === "commit");
     const operations = recent.map(({ atUs, operation, isPartial }) => ({
       atUs,
       text: operationText(operation) + (isPartial ? ", the first part of a longer write" : ""),
@@ -86,9 +94,10 @@ export class DataDirectory implements NodeDirectory {
   }
 
   wipe(): void {
-    this.#tree = new FileTree();
+    this.#tree = this.#files.createTree();
     this.unfollowed = null;
-    writeTree(this.path, this.#tree);
+    if (this.#folder === null) this.#files.write(this.#tree);
+    else this.#folder.reset();
     this.#forgetProcess();
   }
 
@@ -99,7 +108,7 @@ export class DataDirectory implements NodeDirectory {
   }
 
   #forgetProcess(): void {
-    this.#decoder = new CallDecoder(this.path, this.#tree);
+    this.#decoder = new CallDecoder(this.#files, this.#tree);
     this.#recent = [];
     this.#interrupted = null;
   }

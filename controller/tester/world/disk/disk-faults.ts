@@ -111,7 +111,10 @@ export class DiskFaults {
     this.#trails.set(node, trail);
     if (isPartial) return this.#offer(node, trail, "partial-write", `within a write to ${pathText(operation.path)}`);
     const path = operation.path.join("/");
-    trail.steps.push(path === trail.path ? operation.kind : `other ${operation.kind}`);
+    const step = path === trail.path ? operation.kind : `other ${operation.kind}`;
+    // A statement identifies a place in the program by itself.
+    if (operation.kind === "commit") trail.steps.splice(0, trail.steps.length, operation.statement);
+    else trail.steps.push(step);
     trail.spansSectors = spansSectors(operation);
     trail.steps.splice(0, trail.steps.length - 3);
     trail.path = path;
@@ -128,7 +131,7 @@ export class DiskFaults {
     const skip = trail.latest.filter((each) => each.after === after).length;
     trail.latest.push({ atUs, after });
     const phase = traffic.isReady(node) ? "work" : this.#stopped.has(node) ? "start" : "first start";
-    const isDirty = after === "partial-write" || directories?.get(node)?.isDirty === true;
+    const isDirty = after === "partial-write" || (after !== "commit" && directories?.get(node)?.isDirty === true);
     const [site, canTear] = [[...trail.steps, after].join(), after === "write" && trail.spansSectors];
     const chosen = choice.choose({ node, atUs, after, site, phase, isDirty, canTear });
     if (chosen === null) return false;

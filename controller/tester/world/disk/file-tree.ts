@@ -1,5 +1,5 @@
 /**
- * A model of a node's data directory that knows what a power cut may take away.
+ * A model of a node's files that knows what a power cut may take away.
  *
  * Names and contents are stored independently, as in the ALICE paper (Pillai et al., OSDI 2014). So after "write a.tmp, rename
  * a.tmp to a" without a flush, `a` may be the old file, the new one, or the new one without its bytes. These rules limit the damage:
@@ -68,6 +68,18 @@ export class FileTree {
     if (inode.kind === "directory") for (const name of inode.names.keys()) yield* this.entries([...path, name]);
   }
 
+  /** Adds what was on the disk before the node's first start. Without `inode`, that is a directory. */
+  seed(parent: Directory, name: string, inode: Inode = this.#newDirectory()): Inode {
+    parent.names.set(name, inode);
+    parent.stored.set(name, inode);
+    return inode;
+  }
+
+  /** Whether a flush of a directory would store anything. */
+  hasUnstoredNames(directory: Directory): boolean {
+    return this.#nameChanges.some(({ namings }) => namings.some((naming) => naming.directory === directory));
+  }
+
   /** Applies an operation. Returns `false`, and changes nothing, if this tree lacks what it refers to. */
   apply(operation: Operation): boolean {
     const inode = this.find(operation.path);
@@ -95,6 +107,8 @@ export class FileTree {
       case "flush":
         if (inode !== undefined) this.#flush(operation.path, inode, operation.isDataOnly === true);
         return inode !== undefined;
+      case "commit":
+        return true;
       default:
         return operation satisfies never;
     }

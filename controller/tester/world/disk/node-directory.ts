@@ -18,7 +18,7 @@ export type NodeDirectory = {
   follow(call: FileCall, atUs: number, stopsAt: (point: StopPoint) => boolean): boolean;
   /** Call it when the process has been killed. Without `powerCut`, all that it has written stays. */
   stop(powerCut: Random | null): StoppedDisk;
-  /** Removes all files of a node that does not run. */
+  /** Undoes all that a node has written. It must not run. */
   wipe(): void;
 };
 
@@ -34,6 +34,14 @@ export type StoppedDisk = {
   readonly damaged: number;
   /** Whether the last operation has taken data away, or is incomplete. A program usually means to continue then. */
   readonly isMidUpdate: boolean;
+};
+
+/** The files that a node has at the end of a run. Their paths begin with `data`, `project` or `parent`, and have `/`. */
+export type WrittenFiles = {
+  readonly node: string;
+  readonly kept: readonly { readonly path: string; readonly bytes: Uint8Array }[];
+  /** Those beyond the limits. */
+  readonly omitted: readonly string[];
 };
 
 /** A crash or a power cut of a node that has files. */
