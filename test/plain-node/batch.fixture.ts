@@ -1,12 +1,14 @@
 /** Runs many small programs in one process, under plain Node or in the simulator. A program is the body of an asynchronous function. */
 
 import { execFile } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
 import fc from "fast-check";
 import { expect } from "vitest";
-import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
-import { temporaryFolder } from "../folders.fixture.ts";
+import { temporaryFolder, useTemporaryFolder } from "../folders.fixture.ts";
 import { testSeed } from "../seed.ts";
+import { simulateServer } from "./simulate.fixture.ts";
 
 /** A program whose results differ. */
 export type Difference = { readonly program: string; readonly real: unknown; readonly simulated: unknown };
@@ -58,12 +60,11 @@ export function resultsIn(output: string): unknown[] {
 
 /** The comparisons of one test file. Its programs get the exports of a file in `library` as their first argument, `library`. */
 export function createComparison(library: string) {
-  const { folder, run, write, read } = createModelRuns();
+  const folder = useTemporaryFolder();
 
   const writeBatch = (programs: readonly string[]): void => {
-    write("model.mjs", model);
-    write(
-      "batch.mjs",
+    writeFileSync(
+      join(folder, "batch.mjs"),
       `import { runBatch } from ${libraryPath("batch")};
       import * as library from ${libraryPath(library)};
       await runBatch([${programs.map((program) => `async () => {\n${program}\n}`)}]);`,
@@ -81,10 +82,7 @@ export function createComparison(library: string) {
 
   const simulate = async (programs: readonly string[], seed: number): Promise<unknown[]> => {
     writeBatch(programs);
-    const options = `--model model.mjs --node-count 1 --time-limit 1 --seed ${seed}`;
-    const { out } = await run(`test --json ${options} -- node batch.mjs`);
-    expect(JSON.parse(out)).toMatchObject({ failure: null, time: "virtual", difference: null });
-    return resultsIn(read("n0.log"));
+    return resultsIn(await simulateServer(folder, "batch.mjs", seed));
   };
 
   let lastSeed = Math.abs(testSeed);

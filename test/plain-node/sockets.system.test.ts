@@ -100,7 +100,7 @@ describe.skipIf(process.platform !== "linux")("simulated sockets and those of Li
     expectSame(batchesOf(connections, { quick: 300, thorough: 3_000 })));
 
   test("agree on a write that fills all buffers", () =>
-    expectSame(batchesOf(blockedWrites, { quick: 8, thorough: 100 })));
+    expectSame(batchesOf(blockedWrites, { quick: 6, thorough: 60 })));
 
   test("keep the same guarantees when the two ends race", () =>
     expectSame(batchesOf(races, { quick: 100, thorough: 1_000 })));

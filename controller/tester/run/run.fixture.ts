@@ -22,6 +22,28 @@ export type Options = Partial<Omit<RunSettings, "workload">> & {
 /** For the demands of a run that is judged without being run. */
 export const noFaults = { bench: meshBench(1), durationUs: 1, faults: [], faultIntervalUs: 0, scheduled: [] };
 
+/** The settings of a run without faults on three nodes. */
+export const usualSettings: Omit<RunSettings, "workload"> = {
+  workloadSettings: {
+    promise: null,
+    topology: "grid",
+    consistencyModels: ["strict-serializable"],
+    keyCount: 3,
+    writesPerKeyMax: 16,
+    transactionLengthMax: 4,
+  },
+  seed: 1,
+  bench: meshBench(3),
+  scheduled: [],
+  clientCount: 6,
+  durationUs: 10_000_000,
+  requestsPerSecond: 40,
+  latency: { meanMs: 0, distribution: "constant" },
+  faults: [],
+  faultIntervalUs: 2_500_000,
+  isRealTime: false,
+};
+
 /** Runs a program on three nodes in virtual time. */
 export function tryProgram(name: WorkloadName, program: Program, options: Options = {}) {
   return tryHosts(name, startInProcess(program), options);
@@ -35,25 +57,13 @@ export async function tryHosts(
   isInterrupted = () => false,
 ) {
   const settings: RunSettings = {
+    ...usualSettings,
     workload: workloads[name],
     workloadSettings: {
+      ...usualSettings.workloadSettings,
       promise: promise ?? null,
-      topology: "grid",
       consistencyModels: [model ?? "strict-serializable"],
-      keyCount: 3,
-      writesPerKeyMax: 16,
-      transactionLengthMax: 4,
     },
-    seed: 1,
-    bench: meshBench(3),
-    scheduled: [],
-    clientCount: 6,
-    durationUs: 10_000_000,
-    requestsPerSecond: 40,
-    latency: { meanMs: 0, distribution: "constant" },
-    faults: [],
-    faultIntervalUs: 2_500_000,
-    isRealTime: false,
     ...options,
   };
   const watcher = { onProgress: () => undefined, isInterrupted };
