@@ -18,7 +18,10 @@ const imitation = (change: string) => `
   ${change}`;
 
 const programs = {
+  // In the probe, its peer has a real address. That must not count as an obstacle.
   server: `
+    const [host, port] = process.env.ADRIFT_PEERS.split(":");
+    require("node:net").connect(port, host).on("error", () => {});
     require("node:http").createServer((_request, response) => response.end()).listen(process.env.PORT);`,
   node: `
     require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
@@ -34,7 +37,7 @@ async function testWith(change: string | null, kind: keyof typeof programs = "se
   write("imitation.cjs", change === null ? "" : imitation(change));
   vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(join(folder, "imitation.cjs"))}`);
   const workload = kind === "server" ? "--model model.mjs" : "-w echo";
-  const { out } = await run(`test --json ${workload} --node-count 1 --time-limit 1 -- node program.cjs`);
+  const { out } = await run(`test --json ${workload} --node-count 2 --time-limit 1 -- node program.cjs`);
   return JSON.parse(out);
 }
 

@@ -18,7 +18,7 @@ const pollEveryMs = 50;
 /**
  * Returns `true` at the first line of the preload, and `false` if a real port opens instead.
  *
- * @throws {NodeFailure} if neither happens; {OutsideWorld} if that line asks for real time
+ * @throws {NodeFailure} if neither happens; {OutsideWorld} if its version of Node needs real time
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
@@ -40,7 +40,9 @@ export async function findWhetherServerKeepsTurns(
     keepsTurns = await new Promise<boolean>((resolve, onFailure) => {
       const onLine = (line: string) => {
         const message = parseMessage(node, line, probed);
-        const obstacle = message instanceof NodeFailure ? null : obstacleIn(message.body as UncheckedLine);
+        const notice: UncheckedLine = message instanceof NodeFailure ? {} : (message.body as UncheckedLine);
+        // Only a run can judge other obstacles: here, the peers have real addresses.
+        const obstacle = notice.isOfRuntime === true ? obstacleIn(notice) : null;
         if (obstacle === null) resolve(true);
         else onFailure(obstacle);
       };

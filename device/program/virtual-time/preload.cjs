@@ -72,8 +72,8 @@ function readsFromBench() {
 }
 
 function install() {
-  const mismatch = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findMismatch() : null;
-  if (mismatch !== null) return require("./bench.cjs").requestRealTime(mismatch);
+  const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle() : null;
+  if (obstacle !== null) return require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
   // Timers come first, because `node:net` keeps those that it finds when it is loaded.
   require("./timers.cjs").replaceTimers();
   require("./turns.cjs").keepTurns();

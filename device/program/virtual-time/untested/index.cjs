@@ -18,8 +18,8 @@ const limitMs = 10_000;
 /** More than the trials need. Each report of a file operation takes one too. */
 const turnsMax = 1_000;
 
-/** @returns {string | null} Why this Node needs real time, continuing "the program"; `null` if it is tested, or passes the check. */
-function findMismatch() {
+/** @returns {string | null} Why this Node needs real time, as part of a sentence; `null` if it is tested, or passes the check. */
+function findObstacle() {
   if (testedMajors.includes(Number.parseInt(process.versions.node, 10))) return null;
   const lines = runTrials();
   const failed = Object.entries(trials).find(([name, { expected }]) => {
@@ -28,7 +28,7 @@ function findMismatch() {
   });
   if (failed === undefined) return null;
   return (
-    `runs in Node.js ${process.versions.node}, in which Adrift cannot follow ${failed[0]}. ` +
+    `the program runs in Node.js ${process.versions.node}, in which Adrift cannot follow ${failed[0]}. ` +
     `Virtual time is tested with Node.js ${testedMajors.join(", ")}`
   );
 }
@@ -76,4 +76,4 @@ function turns() {
   return Array.from({ length: turnsMax }, (_, turn) => `${lineOf(turn)}\n`).join("");
 }
 
-module.exports = { findMismatch, testedMajors };
+module.exports = { findObstacle, testedMajors };
