@@ -73,6 +73,8 @@ export class TooManyTimers extends RangeError {}
 /** Prepares a program. It starts in its first turn. Without `loop`, it must be synchronous. */
 export function startProgram(program: Program, { id, ids, saved, seed }: NodeStart, loop?: EventLoop): Turns {
   const random = createRandom(seed);
+  // With only 32 bits, ids from `node.random()` would collide within a long run.
+  const lowBits = random.fork("low bits");
   const timers = new Timers();
   let handlers: Handlers | null = null;
   let now = 0;
@@ -127,7 +129,7 @@ export function startProgram(program: Program, { id, ids, saved, seed }: NodeSta
       between?.requestTurn();
       return timers.add((between?.atMs() ?? now) + Math.max(1, Math.ceil(ms)), then);
     },
-    random: () => random.between(0, two32) / two32,
+    random: () => (random.between(0, two32) + lowBits.between(0, two21) / two21) / two32,
     save: (state) => {
       latest = copyOf(state, "state");
       effects.save = latest;
@@ -197,4 +199,5 @@ function checkTimer(id: string, ms: unknown, then: unknown): void {
   }
 }
 
+const two21 = 2_097_152;
 const two32 = 4_294_967_296;

@@ -143,32 +143,17 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   });
 });
 
-// Node 20 recorded these runs, and no release repeats them on every Node: on Node 26 file operations take other virtual
-// times, and on Node 24 `fetch` makes other connection attempts.
+// Their programs now draw other random numbers, so a replay takes another course.
 describe.each([
-  { release: "06df1a3b", run: "model", content: "file operations and power cuts", verdict: "valid", nodeMax: 24 },
-  { release: "f32f27a2", run: "model", content: "a write that a power cut loses", verdict: "invalid", nodeMax: 24 },
-  { release: "f32f27a2", run: "http", content: "HTTP servers and partitions", verdict: "valid", nodeMax: 20 },
-] as const)("given a run of $release with $content", ({ release, run, verdict, nodeMax }) => {
-  test.runIf(Number.parseInt(process.versions.node, 10) <= nodeMax)(
-    `then its ${verdict} run is the same up to its end`,
-    async () => {
-      const shell = createTestShell();
-      onTestFinished(() => shell.remove());
-      unpack(readStored(release, "runs"), shell.folder);
-      expect(JSON.parse(readFileSync(join(shell.folder, run, "verdict.json"), "utf8")).verdict).toBe(verdict);
-      const history = readFileSync(join(shell.folder, run, "history.jsonl"), "utf8");
-      const lastUs = Math.max(
-        ...history
-          .trim()
-          .split("\n")
-          .map((line) => JSON.parse(line))
-          .flatMap((call) => (call.isFinal ? [] : call.invokedAtUs)),
-      );
-      // The final requests are now sent in another way.
-      const { differences } = JSON.parse((await shell.adrift(["replay", run, "--json"])).out);
-      expect(JSON.parse(differences[0].kept).atUs).toBeGreaterThan(lastUs);
-      expect((await shell.adrift(["replay", run])).out).toContain("Another release of Adrift recorded this run");
-    },
-  );
+  { release: "06df1a3b", run: "model", content: "file operations and power cuts", verdict: "valid" },
+  { release: "f32f27a2", run: "model", content: "a write that a power cut loses", verdict: "invalid" },
+  { release: "f32f27a2", run: "http", content: "HTTP servers and partitions", verdict: "valid" },
+] as const)("given a run of $release with $content", ({ release, run, verdict }) => {
+  test(`then its replay blames the release for the difference, and the run stays ${verdict}`, async () => {
+    const shell = createTestShell();
+    onTestFinished(() => shell.remove());
+    unpack(readStored(release, "runs"), shell.folder);
+    expect((await shell.adrift(["replay", run])).out).toContain("Another release of Adrift recorded this run");
+    expect(JSON.parse(readFileSync(join(shell.folder, run, "verdict.json"), "utf8")).verdict).toBe(verdict);
+  });
 });

@@ -27,7 +27,7 @@ function replaceRandomness() {
     answer(args, (given) => {
       original(...given);
       const [min, max] = given[1] === undefined ? [0, given[0]] : [given[0], given[1]];
-      return min + below(max - min);
+      return min + Math.floor(random() * (max - min));
     }),
   );
   // Also changes `crypto.getRandomValues`.
@@ -62,12 +62,6 @@ function fill(target, offset = 0, size = Number.POSITIVE_INFINITY) {
   const bytes = all.subarray(offset * width, (offset + size) * width);
   for (let at = 0; at < bytes.length; at += 1) bytes[at] = random() * 2 ** 32;
   return target;
-}
-
-/** @type {(limit: number) => number} One draw has 32 bits, and `limit` may have 48. */
-function below(limit) {
-  if (limit <= 2 ** 32) return Math.floor(random() * limit);
-  return (below(2 ** 21) * 2 ** 32 + below(2 ** 32)) % limit;
 }
 
 /** @type {(owner: object, name: string, version: 4 | 7) => void} */
