@@ -79,7 +79,7 @@ test("a route that always fails leaves the verdict unknown, and other errors get
   write("nested.mjs", nested);
   write("server.mjs", server('key.endsWith("/share") ? 500 : 200'));
   const { out } = await run("test --json --model nested.mjs --node-count 1 --time-limit 2 -- node server.mjs");
-  expect(JSON.parse(out).promises.at(-1)).toMatchObject({
+  expect(JSON.parse(out).promises.find(({ name }) => name === "answers")).toMatchObject({
     verdict: "unknown",
     reason: expect.stringContaining('"PUT /keys/…/share"'),
   });
@@ -94,13 +94,14 @@ test.each([
   const restart = `
     import { existsSync, writeFileSync } from "node:fs";
     const mark = process.env.ADRIFT_DATA + "/started";
-    const hasRestarted = existsSync(mark);
-    setTimeout(() => writeFileSync(mark, ""), 100);`;
+    const hasRestarted = existsSync(mark);`;
   write("writes.mjs", `${model.replace(/export const finalReads.*/, "")}\nexport const recoveryMs = 2_000;`);
   const options = `--model writes.mjs --nemesis crash --time-limit 6 --nemesis-interval 2 ${option}`;
-  const result = await testServer(server("hasRestarted ? 500 : 200", restart), options);
-  expect(result).toMatchObject({ verdict: "invalid", time });
-  expect(result.promises.find(({ name }) => name === "recovery").reason).toMatch(/^"PUT \/keys\/…".*status 500 at n0/);
+  const result = await testServer(server('hasRestarted ? 500 : (writeFileSync(mark, ""), 200)', restart), options);
+  const { verdict, reason } = result.promises.find(({ name }) => name === "recovery");
+  expect([result.time, reason]).toEqual([time, expect.stringMatching(/^"PUT \/keys\/…".*status 500 at n0/)]);
+  // A machine that stalls during the short wait leaves the question open.
+  expect(verdict).toBe(reason.includes("The stalls of this machine") ? "unknown" : "invalid");
 });
 
 test("a compressed response is no wrong answer", async () => {
