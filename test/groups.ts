@@ -37,6 +37,7 @@ export const gate: readonly Group[] = [
       "device/program/virtual-time/preload",
       "controller/tester/world/sockets/loopback",
       "controller/tester/world/disk/data-directory",
+      "controller/tester/programs/modules/plain-node",
       "test/plain-node/sockets",
       "test/plain-node/killed-process",
       "test/plain-node/files",

@@ -52,8 +52,11 @@ const directWriters = [
   "controller/tester/clients/http/adapter-server.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/course/grader/grader-process.ts",
-  // It keeps a user's function from writing to them.
+  // They keep a user's function or model from writing to them.
   "controller/tester/programs/modules/captured-output.ts",
+  "controller/tester/programs/modules/in-process.ts",
+  "controller/tester/programs/modules/fits-in-process.ts",
+  "controller/tester/programs/modules/model-globals.ts",
 ];
 
 const usersOfMathRandom = [

@@ -9,12 +9,11 @@ import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
-import { predates, type RunSettings } from "./plan/settings.ts";
+import type { RunSettings } from "./plan/settings.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { localAddresses } from "./programs/local-ports.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
-import { loadProgram } from "./programs/modules/load-program.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import { measureBaseline } from "./run/baseline-run.ts";
 import type { RunWatcher } from "./run/driver.ts";
@@ -146,7 +145,7 @@ async function runInRealTime(
   return run({ command, bypass, addresses: await localAddresses(nodes) });
 }
 
-/** Runs a file with a function in this process, or as processes if it is asynchronous. */
+/** Runs a file with a function in this process, or as processes if it needs them. */
 async function runFile(
   plan: TestPlan,
   file: FunctionFile,
@@ -154,7 +153,6 @@ async function runFile(
   tools: RunTools,
 ): Promise<ReportedRun> {
   const inProcess = (program: Program) => runHere(plan, { kind: "module", program }, null, watcher, tools);
-  if (predates(8, plan.settings)) return inProcess(await loadProgram(file.path, file.name));
   const asProcesses = (command: ProgramCommand) =>
     runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
   return (await tryInProcess(file, inProcess, tools)) ?? withCommand(file, tools.cleanup, asProcesses);

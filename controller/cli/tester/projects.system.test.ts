@@ -1,7 +1,7 @@
 /** A project with an exported function runs as under plain Node: in this process, as processes, and on boards. */
 
 import { execFile } from "node:child_process";
-import { readFileSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
@@ -31,6 +31,16 @@ writeProject(folder, {
       log("logged");
       return { echo: ({ echo }) => ({ echo }) };
     };`,
+  "src/fail.ts": "interface Unused {}\n\nexport function fail(): never {\n  throw new Error();\n}",
+  "src/failing.ts": 'import { fail } from "./fail"; export default () => ({ echo: fail });',
+  "src/failing-late.ts": 'await null; export { default } from "./failing";',
+  "src/printing.ts": `import { state } from "./state";
+    state.starts += 1;
+    export default ({ id }) => {
+      console.log("\\u001b[31mhello");
+      process.stdout.write(id + " has started " + state.starts + " time\\nlogged\\n");
+      return { echo: ({ echo }) => ({ echo }) };
+    };`,
   "src/waiting.ts": `import { execFileSync } from "node:child_process";
     import { importFile, requireFile } from "framework";
     import { state } from "./state";
@@ -51,6 +61,7 @@ async function testEcho(options: string) {
 const printed = "\u001b[31mhello\nn1 has started 1 time\nlogged\n";
 
 test.each([
+  ["src/printing.ts", "virtual", printed],
   ["src/echo.ts", "virtual", printed],
   ["src/waiting.ts", "virtual", `child\n${printed}`],
   ["src/waiting.ts --real", "real", `child\n${printed}`],
@@ -60,4 +71,9 @@ test.each([
   expect(result).toMatchObject({ verdict: "valid", time, difference: null });
   expect(log).toContain(expected);
   expect(stderr).toContain("n1 | \\u001b[31mhello\n");
+});
+
+test.each(["src/failing.ts", "src/failing-late.ts"])("the failure of %s has the line of its source", async (file) => {
+  const { stdout } = await testEcho(file).catch((failure) => failure);
+  expect(JSON.parse(stdout).failure.lastErrors.join("\n")).toContain(join(realpathSync(folder), "src", "fail.ts:4:9"));
 });

@@ -12,7 +12,7 @@ import { type CheckClock, checkLimits } from "../../check/linearizability/budget
 import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { type Call, ModelError } from "../../check/own-model/model.ts";
 import { findMisfit } from "../../check/workloads/model-misfit.ts";
-import { loadDefaultExport } from "../../tester/programs/modules/load-program.ts";
+import { loadDefaultExport } from "../../tester/programs/modules/load-model.ts";
 import type { Job } from "./checker.ts";
 
 /** Judges a history. `requests`: its calls, if `adrift test` made them. A model that does not fit those proves nothing. */

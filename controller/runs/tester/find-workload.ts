@@ -17,7 +17,7 @@ import {
   speaksHttp,
 } from "../../tester/plan/workloads/own-model.ts";
 import { defaultDemands, type EndDemands, type Workload } from "../../tester/plan/workloads/workload.ts";
-import { loadModelExports } from "../../tester/programs/modules/load-program.ts";
+import { loadModel } from "../../tester/programs/modules/load-model.ts";
 import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
 
 /** What the options or an experiment select. `model` is a path, and takes precedence. */
@@ -42,9 +42,9 @@ export async function findWorkload(
   const path = resolve(folder, model);
   if (!existsSync(path)) throw new UserError(`There is no model file ${path}. Give the path of a .js or .ts file.`);
   const name = basename(path);
-  const exported = await loadModelExports(path, name, (text) => err.write(text));
+  const { exports: exported, confined } = await loadModel(path, name, (text) => err.write(text));
   const run: RunUserCode = (task, work) =>
-    task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task);
+    confined(() => (task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task)));
   const plain = run("check", () => modelFileOf(exported));
   const file = speaksHttp(plain, run) ? { ...plain, http: run("check", () => httpExportsOf(exported)) } : plain;
   rehearse(file, run);

@@ -5,7 +5,7 @@ import { isBuiltin } from "node:module";
 import { dirname, join } from "node:path";
 import { objectOr } from "../../../device/json.ts";
 import type { Project } from "../programs/modules/compile-project.ts";
-import { filesIn, foldersUpFrom, readManifest } from "../programs/project-files.ts";
+import { filesIn, foldersUpFrom, packageAround, readManifest } from "../programs/project-files.ts";
 import { isLink, type Selection } from "./shipment-parts.ts";
 
 /** Hidden files, secrets, other packages, and what only editors and browsers read. */
@@ -21,10 +21,9 @@ export type Dependency = { readonly name: string; readonly from: string };
 /** The packages that modules name, also through an alias in `tsconfig.json` or `package.json`. */
 export function requestedBy(modules: Project["modules"]): readonly Dependency[] {
   const found = [...modules].flatMap(([path, { requests }]) =>
-    requests.flatMap(({ specifier, target }) => {
-      const [, from, name] = /^(.*)[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/]+)/.exec(target ?? "") ?? [];
-      if (from === undefined || name === undefined || isBuiltin(specifier)) return [];
-      return [from, dirname(path)].map((folder) => ({ name, from: folder }));
+    requests.flatMap(({ target }) => {
+      const around = packageAround(target ?? "");
+      return around === null ? [] : [around, { name: around.name, from: dirname(path) }];
     }),
   );
   return [...new Map(found.map((each) => [JSON.stringify(each), each])).values()];
@@ -34,6 +33,11 @@ export function requestedBy(modules: Project["modules"]): readonly Dependency[] 
 export function namedIn(code: string, from: string): readonly Dependency[] {
   const names = new Set([...code.matchAll(packageName)].map(([, name = ""]) => name));
   return [...names].filter((name) => !isBuiltin(name)).map((name) => ({ name, from }));
+}
+
+/** The packages that a project's modules may name. */
+export function namedBy({ entry, modules }: Project): readonly Dependency[] {
+  return namedIn([...modules.values()].map(({ printed }) => printed).join("\n"), dirname(entry));
 }
 
 /** The packages that a `package.json` needs at run time. */

@@ -18,8 +18,8 @@ async function shipped(source: string, folder = temporaryFolder(), warn = vi.fn(
   return names.filter((name) => !name.startsWith(".adrift/")).toSorted();
 }
 
-test("a function that reads no files is sent without any", async () => {
-  expect(await shipped("export default () => ({});")).toEqual([]);
+test("a function that reads no files is sent with its modules alone", async () => {
+  expect(await shipped("export default () => ({});")).toEqual(["node.ts"]);
 });
 
 test("a function that looks for files gets those around it, without results, hidden files and secrets", async () => {
@@ -55,7 +55,7 @@ test("too much around a function is an error if it looks for files there, and ot
   truncateSync(join(folder, "large.bin"), 65 << 20);
   await expect(shipped(findsFiles, folder)).rejects.toThrow(/with 65 MiB, but boards accept .* folder of its own/);
   const warn = vi.fn();
-  expect(await shipped('import fs from "node:fs"; export default () => fs;', folder, warn)).toEqual([]);
+  expect(await shipped('import fs from "node:fs"; export default () => fs;', folder, warn)).toEqual(["node.ts"]);
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("runs without the files around its source"));
 });
 
@@ -64,7 +64,9 @@ test("a function whose packages are too large is bundled, unless it looks for fi
   writeProject(folder, { "node_modules/huge/index.js": "exports.one = 1;", "node_modules/huge/large.bin": "" });
   truncateSync(join(folder, "node_modules/huge/large.bin"), 65 << 20);
   const warn = vi.fn();
-  expect(await shipped('import { one } from "huge"; export default () => ({ one });', folder, warn)).toEqual([]);
+  expect(await shipped('import { one } from "huge"; export default () => ({ one });', folder, warn)).toEqual([
+    "program.mjs",
+  ]);
   expect(warn).toHaveBeenCalledWith(expect.stringContaining("So it is bundled"));
   await expect(shipped(`import "huge"; ${findsFiles}`, folder)).rejects.toThrow("With its packages");
 });

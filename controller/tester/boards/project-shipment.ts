@@ -1,17 +1,23 @@
-/** Chooses what boards get for an exported function: its compiled modules, its packages, and the files around it. */
+/** Chooses what boards get for an exported function: its modules, its packages, and the files around it. */
 
 import { mkdtempSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { dirname, join } from "node:path";
+import { join } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
 import { bundle } from "../../base/child/bundle.ts";
 import { removePath } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
-import { compileProject, foldersOf, type Project } from "../programs/modules/compile-project.ts";
+import {
+  compileProject,
+  foldersOf,
+  hasComputedRequests,
+  ownFilesOf,
+  type Project,
+} from "../programs/modules/compile-project.ts";
 import { ownPackage } from "../programs/modules/compiled.ts";
 import { launcherOf } from "../programs/modules/launcher.ts";
 import { filesIn, manifestFor, portablePath } from "../programs/project-files.ts";
-import { dependenciesOf, installedAt, namedIn, packagesWith, requestedBy } from "./packages.ts";
+import { dependenciesOf, installedAt, namedBy, packagesWith, requestedBy } from "./packages.ts";
 import type { Shipment } from "./protocol.ts";
 import { commonFolder } from "./shipment.ts";
 import { type Part, shippedFile, whyTooLarge } from "./shipment-parts.ts";
@@ -28,7 +34,7 @@ const top = ".program";
  * @throws {UserError} if a part that it needs does not fit
  */
 export async function packProject(project: Project, name: string, warn: (text: string) => void): Promise<Shipment> {
-  let paths: readonly string[] = [];
+  let paths = loadedFiles(project);
   for (const part of partsOf(project)) {
     const problem = whyTooLarge(part, paths, name, entriesMax);
     if (problem === null) {
@@ -60,9 +66,10 @@ async function packBundled({ entry }: Project, name: string): Promise<Shipment> 
   }
 }
 
-/** The launcher of a project, and these files. */
-async function shipmentOf(project: Project, paths: readonly string[]): Promise<Shipment> {
-  const root = [...paths, ...project.modules.keys()].reduce(commonFolder, project.folder);
+/** The launcher of a project, its modules, and these other files. */
+async function shipmentOf(project: Project, others: readonly string[]): Promise<Shipment> {
+  const paths = [...new Set([...loadedFiles(project), ...others])];
+  const root = paths.reduce(commonFolder, project.folder);
   const placeOf = (path: string) => [top, portablePath(root, path)].filter((part) => part !== "").join("/");
   const folder = placeOf(project.folder);
   const launcher = await launcherOf(project);
@@ -77,7 +84,7 @@ async function shipmentOf(project: Project, paths: readonly string[]): Promise<S
 
 /** The parts that a project may use, the most important first. */
 function partsOf(project: Project): readonly Part[] {
-  const { entry, modules, candidates, usedCode } = project;
+  const { modules, candidates } = project;
   const fewerPackages = "Bundle the largest package, or use fewer.";
   const imported = {
     ...packagesWith(requestedBy(modules)),
@@ -85,19 +92,20 @@ function partsOf(project: Project): readonly Part[] {
     advice: fewerPackages,
     isNeeded: true,
   };
-  if (!findsFiles(project) && imported.paths.length === 0 && !/"(?:node:)?fs(?:\/promises)?"/.test(usedCode)) return [];
+  if (!findsFiles(project) && imported.paths.length === 0 && !importsFileSystem(project)) return [];
 
-  const manifests = [...new Set([...modules.keys()].flatMap((path) => manifestFor(path) ?? []))];
   const around = foldersOf(project).map((folder) => filesIn(folder));
   const surroundings = {
-    paths: [...manifests, ...around.flatMap(({ files }) => files)],
+    paths: around.flatMap(({ files }) => files),
     isComplete: around.every(({ isComplete }) => isComplete),
     name: "the files around its source",
     advice: "To send those, move the program into a folder of its own, and run the test there.",
     isNeeded: findsFiles(project),
   };
-  const named = namedIn(usedCode, dirname(entry));
-  const computed = candidates.size === 0 ? [] : [...manifests.flatMap(dependenciesOf), ...requestedBy(candidates)];
+  const named = namedBy(project);
+  const computed = !hasComputedRequests(project)
+    ? []
+    : [...manifestsOf(project).flatMap(dependenciesOf), ...requestedBy(candidates)];
   const others = new Map([...named, ...computed].map((each) => [installedAt(each), each]));
   others.delete(undefined);
   const guessed = [...others.values()].map((each) => ({
@@ -107,6 +115,20 @@ function partsOf(project: Project): readonly Part[] {
     isNeeded: false,
   }));
   return [imported, surroundings, ...guessed];
+}
+
+/** What Node reads to load the user's own modules. */
+function loadedFiles(project: Project): readonly string[] {
+  return [...new Set([...ownFilesOf(project), ...manifestsOf(project)])];
+}
+
+function manifestsOf({ modules }: Project): readonly string[] {
+  return [...new Set([...modules.keys()].flatMap((path) => manifestFor(path) ?? []))];
+}
+
+function importsFileSystem({ modules }: Project): boolean {
+  const requests = [...modules.values()].flatMap((source) => source.requests);
+  return requests.some(({ specifier }) => /^(?:node:)?fs(?:\/promises)?$/.test(specifier));
 }
 
 /** Whether its own modules may look for files, so that they must keep their places. */

@@ -5,9 +5,16 @@ import { basename, dirname, join } from "node:path";
 import { objectOr } from "../../../device/json.ts";
 import { UserError } from "../../base/shell.ts";
 import { bundleAdapter } from "../clients/http/adapter.ts";
-import { compileProject, type Project } from "../programs/modules/compile-project.ts";
-import { filesIn, foldersUpFrom, manifestFor, outermost, readManifest } from "../programs/project-files.ts";
-import { type Dependency, dependenciesOf, namedIn, packagesWith, requestedBy } from "./packages.ts";
+import { compileProject, hasComputedRequests, ownFilesOf, type Project } from "../programs/modules/compile-project.ts";
+import {
+  filesIn,
+  foldersUpFrom,
+  manifestFor,
+  outermost,
+  packageAround,
+  readManifest,
+} from "../programs/project-files.ts";
+import { dependenciesOf, namedBy, namedIn, packagesWith, requestedBy } from "./packages.ts";
 import type { Shipment } from "./protocol.ts";
 import { packFiles, pathsNamedBy, unsentOf } from "./shipment.ts";
 import { type Part, whyTooLarge } from "./shipment-parts.ts";
@@ -16,7 +23,6 @@ import { type Part, whyTooLarge } from "./shipment-parts.ts";
 const entriesMax = 16_000;
 
 const sourceFile = /\.[cm]?[jt]sx?$/;
-const inPackage = /^(.*)[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)/;
 
 /**
  * Packs a server in the layout that it has on this machine.
@@ -52,11 +58,11 @@ async function partsOf(command: readonly string[], folder: string): Promise<read
   const named = [...pathsNamedBy(command, folder), ...pathsNamedBy(words, folder).filter(isFile)];
   const own = named.filter((path) => !/[\\/]node_modules[\\/]/.test(path));
   const projects = await projectsOf(own, folder);
-  const modules = projects.flatMap((project) => [...project.modules.keys()]);
+  const modules = projects.flatMap(ownFilesOf);
   const manifests = [...new Set([manifest, ...modules.map(manifestFor)])].filter((path) => path !== undefined);
   const commands = words.flatMap((word) => installedCommand(basename(word), folder));
   const used = packagesWith([
-    ...[...named, ...commands.map((path) => realpathSync(path))].flatMap(packageAround),
+    ...[...named, ...commands.map((path) => realpathSync(path))].flatMap((path) => packageAround(path) ?? []),
     // As in `node --import tsx`.
     ...namedIn(JSON.stringify(words), folder),
     ...projects.flatMap((project) => requestedBy(project.modules)),
@@ -65,10 +71,8 @@ async function partsOf(command: readonly string[], folder: string): Promise<read
   const around = outermost(folders).map((each) => filesIn(each));
   const others = [
     ...manifests.flatMap(dependenciesOf),
-    ...projects.flatMap(({ entry, usedCode, candidates }) => [
-      ...namedIn(usedCode, dirname(entry)),
-      ...requestedBy(candidates),
-    ]),
+    ...projects.flatMap(namedBy),
+    ...projects.filter(hasComputedRequests).flatMap(({ candidates }) => requestedBy(candidates)),
   ];
   return [
     {
@@ -117,12 +121,6 @@ async function projectsOf(paths: readonly string[], folder: string): Promise<rea
 function installedCommand(name: string, folder: string): readonly string[] {
   const places = foldersUpFrom(folder).map((each) => join(each, "node_modules", ".bin", name));
   return places.filter((path) => existsSync(path) && isFile(path)).slice(0, 1);
-}
-
-/** The package that contains a path, if there is one. */
-function packageAround(path: string): readonly Dependency[] {
-  const [, from, name] = inPackage.exec(path) ?? [];
-  return from === undefined || name === undefined ? [] : [{ name, from }];
 }
 
 function isFile(path: string): boolean {

@@ -44,7 +44,8 @@ export const preload = fileURLToPath(new URL("../../../device/program/virtual-ti
 
 /** The command with an environment in which Node.js programs keep virtual time. */
 export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "storedFormat">): ProgramCommand {
-  const former = predates(8, run) && { ADRIFT_FORMER_TIME: "1" };
+  // An exported function had no process then.
+  const former = predates(8, run) && command.ownsOutput !== true && { ADRIFT_FORMER_TIME: "1" };
   return {
     ...command,
     environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: optionsWithPreload(command) },

@@ -27,9 +27,15 @@ export function filesIn(top: string, skipped = leftOut): { readonly files: strin
   return { files, isComplete: true };
 }
 
-/** Whether Adrift compiles a file that a program imports. Node loads packages and add-ons itself. */
+/** Whether a file that a program imports may need translation. Packages in JavaScript and add-ons never do. */
 export function isOwnFile(path: string): boolean {
   return /\.[cm]?tsx?$/.test(path) || !/[\\/]node_modules[\\/]|\.node$/.test(path);
+}
+
+/** The installed package that contains a path: its name, and the folder that has its `node_modules`. */
+export function packageAround(path: string): { readonly name: string; readonly from: string } | null {
+  const [, from, name] = /^(.*)[\\/]node_modules[\\/]((?:@[^\\/]+[\\/])?[^\\/.][^\\/]*)/.exec(path) ?? [];
+  return from === undefined || name === undefined ? null : { name, from };
 }
 
 /** A folder and all folders above it, the nearest first. */

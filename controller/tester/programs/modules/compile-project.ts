@@ -1,162 +1,166 @@
-/** Finds and compiles the user's own modules, once for a whole command. */
+/** Finds and translates the user's own modules, once for a whole command. */
 
-import { realpathSync } from "node:fs";
+import { readFileSync, realpathSync } from "node:fs";
 import { isBuiltin } from "node:module";
-import { dirname } from "node:path";
-import type { PluginBuild } from "esbuild";
+import { dirname, relative } from "node:path";
 import { UserError } from "../../../base/shell.ts";
-import { filesIn, isOwnFile, manifestFor, outermost, portablePath, readManifest } from "../project-files.ts";
-import {
-  compileModule,
-  forNode,
-  problemIn,
-  type ReplacedGlobals,
-  type Request,
-  type Source,
-  type Translation,
-} from "./compile-module.ts";
-import { type CompiledModule, type CompiledProject, ownPackage, type RequestKind } from "./compiled.ts";
-import { link } from "./link.ts";
+import { filesIn, isOwnFile, outermost } from "../project-files.ts";
+import { ownPackage } from "./compiled.ts";
+import { findMissingExports, type Source, type TextOf } from "./link.ts";
+import { readSource } from "./read-source.ts";
+import { type Resolver, withResolver } from "./resolve-request.ts";
+import { isJavaScript, problemIn, withTypeExports } from "./translate.ts";
 
 /** A program or a model with its modules. Paths are absolute, and without links. */
 export type Project = {
   readonly entry: string;
   /** The working directory. */
   readonly folder: string;
-  /** The modules that literal specifiers reach from the entry. */
+  /** The modules that literal specifiers reach from the entry. JSON files are not modules. */
   readonly modules: ReadonlyMap<string, Source>;
-  /** The other sources around them, if a computed specifier might name one. */
+  /** The other sources around them, if a computed specifier or an installed package might load one. */
   readonly candidates: ReadonlyMap<string, Source>;
-  /** See `link`. */
-  readonly usedCode: string;
 };
 
-/** Sources beyond this number, and those elsewhere, are left to Node's own loader. */
+/** Sources beyond this number, and those elsewhere, are not translated. */
 const candidatesMax = 1_000;
 const sourceFile = /(?<!\.d)\.[cm]?[jt]sx?$/;
 
-/** @throws {UserError} if a module has a syntax error or imports something that does not exist, with the location */
-export async function compileProject(
-  { path, name, folder }: { readonly path: string; readonly name: string; readonly folder: string },
-  globals: ReplacedGlobals = {},
-): Promise<Project> {
+/** @throws {UserError} if a static import leads to a syntax error or to something that does not exist, with the location */
+export async function compileProject({
+  path,
+  name,
+  folder,
+}: {
+  readonly path: string;
+  readonly name: string;
+  readonly folder: string;
+}): Promise<Project> {
   try {
-    return await withResolver((resolve) => compileFrom(realpathSync(path), realpathSync(folder), globals, resolve));
+    const project = await withResolver((resolve) => readProject(realpathSync(path), realpathSync(folder), resolve));
+    requireLoadable(project);
+    return await linked(project);
   } catch (error) {
     throw new UserError(`${name} cannot be loaded: ${problemIn(error)}`, { cause: error });
   }
 }
 
-/** Whether one of its modules has an `await` outside of functions. */
-export function hasTopLevelAwait({ modules }: Project): boolean {
-  return [...modules.values()].some((source) => source.hasTopLevelAwait);
+/** The user's files that literal specifiers reach: the modules, and their JSON. */
+export function ownFilesOf({ modules }: Pick<Project, "modules">): readonly string[] {
+  const targets = [...modules.values()].flatMap(({ requests }) => requests.flatMap(({ target }) => target ?? []));
+  return [...new Set([...modules.keys(), ...targets.filter(isOwnFile)])];
 }
 
 /** The folders in which a program may look for its own files: the working directory, and those of its modules. */
 export function foldersOf({ folder, modules }: Pick<Project, "folder" | "modules">): readonly string[] {
-  return outermost([folder, ...[...modules.keys()].map((path) => dirname(path))]);
+  return outermost([folder, ...ownFilesOf({ modules }).map((path) => dirname(path))]);
 }
 
-/** What a `ModuleRegistry` needs of a project. */
-export function compiledOf({ entry, folder, modules, candidates }: Project): CompiledProject {
-  const sources = new Map([...modules, ...candidates]);
-  const compiled = [...sources].map(([path, source]): [string, CompiledModule] => {
-    const { code, isEsm, hasTopLevelAwait, requests } = source;
-    const targetsOf = (wanted: RequestKind) =>
-      Object.fromEntries(
-        requests.flatMap(({ specifier, kind, target }) =>
-          kind === wanted && target !== null ? [[specifier, portablePath(folder, target)]] : [],
-        ),
-      );
-    const hasNodeInterop = /\.m[jt]s$/.test(path) || readManifest(manifestFor(path))["type"] === "module";
-    const targets = { import: targetsOf("import"), require: targetsOf("require") };
-    const exportNames = exportNamesOf(path, sources);
-    return [portablePath(folder, path), { code, isEsm, exportNames, hasTopLevelAwait, hasNodeInterop, targets }];
-  });
-  const reached = [...modules.values()];
-  const hasPackages = reached.some(({ requests }) => requests.some(({ target }) => target && !modules.has(target)));
-  const mayLendFiles = hasPackages && reached.some(({ usesOwnPath }) => usesOwnPath);
-  return { entry: portablePath(folder, entry), modules: Object.fromEntries(compiled), mayLendFiles };
+/** Whether one of a project's modules may load something that no literal specifier names. */
+export function hasComputedRequests({ modules }: Pick<Project, "modules">): boolean {
+  return [...modules.values()].some((source) => source.hasComputedRequests);
 }
 
-function exportNamesOf(path: string, sources: ReadonlyMap<string, Source>): readonly string[] {
-  const names = new Set<string>();
-  const files = new Set([path]);
-  for (const file of files) {
-    const { exportNames = [], starExports = [], requests = [] } = sources.get(file) ?? {};
-    for (const name of exportNames) if (file === path || name !== "default") names.add(name);
-    for (const { specifier, target } of requests) if (target && starExports.includes(specifier)) files.add(target);
+/** A module, and all that its static imports reach. */
+export function staticallyReached(first: string, sources: ReadonlyMap<string, Source>): ReadonlyMap<string, Source> {
+  const reached = new Map<string, Source>();
+  const paths = new Set([first]);
+  for (const path of paths) {
+    const source = sources.get(path);
+    if (source === undefined) continue;
+    reached.set(path, source);
+    for (const { target, isStatic } of source.requests) if (isStatic && target !== null) paths.add(target);
   }
-  return [...names];
+  return reached;
 }
 
-type Resolve = PluginBuild["resolve"];
-
-/** Lends esbuild's resolver, which knows `tsconfig.json`, omitted extensions and `.js` for `.ts`. Only plugins get it. */
-async function withResolver<Result>(work: (resolve: Resolve) => Promise<Result>): Promise<Result> {
-  const { context } = await import("esbuild");
-  const builds: PluginBuild[] = [];
-  const plugin = { name: "resolver", setup: (build: PluginBuild) => void builds.push(build) };
-  const open = await context({ ...forNode, bundle: true, plugins: [plugin] });
-  try {
-    const [build] = builds;
-    if (build === undefined) throw new Error("esbuild has not set up its plugin.");
-    return await work(build.resolve);
-  } finally {
-    await open.dispose();
-  }
-}
-
-async function compileFrom(
-  entry: string,
-  folder: string,
-  globals: ReplacedGlobals,
-  resolve: Resolve,
-): Promise<Project> {
+async function readProject(entry: string, folder: string, resolve: Resolver): Promise<Project> {
   const begun = new Set<string>();
-  /** Compiles a file and the own files that it names. One with a syntax error may never be loaded. */
+  /** Reads a file, and the own files that it names. */
   const add = async (path: string, into: Map<string, Source>): Promise<void> => {
     if (begun.has(path)) return;
     begun.add(path);
-    const translation = await compileModule(path, globals).catch(failing);
-    const requests = await Promise.all(
-      translation.requests.map(async (request) => ({ ...request, target: await targetOf(request, path, resolve) })),
-    );
-    into.set(path, { ...translation, requests });
-    const own = requests.flatMap(({ target }) => (target !== null && isOwnFile(target) ? [target] : []));
+    const source = await readSource(path);
+    const requests = await Promise.all(source.requests.map((request) => resolve(request, path)));
+    into.set(path, { ...source, requests });
+    const targets = requests.flatMap(({ target }) => target ?? []);
+    const own = targets.filter((target) => isOwnFile(target) && !target.endsWith(".json"));
     await Promise.all(own.map((target) => add(target, into)));
   };
   const [modules, candidates] = [new Map<string, Source>(), new Map<string, Source>()];
   await add(entry, modules);
-  const usedCode = await link(entry, modules);
-  if ([...modules.values()].some(({ hasComputedRequests }) => hasComputedRequests)) {
+  if (hasComputedRequests({ modules }) || mayLendFiles(modules)) {
     const files = foldersOf({ folder, modules }).flatMap((each) => filesIn(each).files);
     const sources = files.filter((file) => sourceFile.test(file)).slice(0, candidatesMax);
     await Promise.all(sources.map((file) => add(realpathSync(file), candidates)));
   }
-  return { entry, folder, modules, candidates, usedCode };
+  return { entry, folder, modules, candidates };
 }
 
-async function targetOf({ specifier, kind }: Request, importer: string, resolve: Resolve): Promise<string | null> {
-  if (specifier === ownPackage || isBuiltin(specifier)) return null;
-  const { path, external, namespace } = await resolve(specifier, {
-    kind: kind === "import" ? "import-statement" : "require-call",
-    resolveDir: dirname(importer),
-  });
-  return namespace === "file" && !external ? path : null;
+/** Whether modules may give a package the path of their own files, as a framework gets its routes or migrations. */
+function mayLendFiles(modules: Project["modules"]): boolean {
+  const sources = [...modules.values()];
+  const hasPackages = sources.some(({ requests }) =>
+    requests.some(({ target }) => target !== null && !isOwnFile(target)),
+  );
+  return hasPackages && sources.some(({ usesOwnPath }) => usesOwnPath);
 }
 
-/** A module that throws when it is loaded. */
-function failing(error: unknown): Translation {
-  const problem = JSON.stringify(problemIn(error));
-  return {
-    code: `module.exports = () => function* () { throw new SyntaxError(${problem}); };`,
-    requests: [],
-    isEsm: false,
-    exportNames: [],
-    starExports: [],
-    hasTopLevelAwait: false,
-    hasComputedRequests: false,
-    usesOwnPath: false,
+function requireLoadable({ entry, modules }: Project): void {
+  for (const [path, { problem, requests }] of staticallyReached(entry, modules)) {
+    if (problem !== null) throw new Error(problem);
+    for (const { specifier, target, isStatic } of requests) {
+      const isLeftToNode = specifier === ownPackage || isBuiltin(specifier) || /^(?:data|node):/.test(specifier);
+      if (!isStatic || target !== null || isLeftToNode) continue;
+      const line = linesOf(path).findIndex((text) => text.includes(specifier)) + 1;
+      throw errorAt(path, line, `Could not resolve "${specifier}"`);
+    }
+  }
+}
+
+/**
+ * Refuses an import of a name that does not exist. A re-exported type also looks like one, once each file has lost its types.
+ * It is missing only between the translations, since esbuild can drop it from the originals.
+ */
+async function linked(project: Project): Promise<Project> {
+  const sources = new Map([...project.modules, ...project.candidates]);
+  const missing = (await findMissingExports(sources)) ?? [];
+  if (missing.length === 0) return project;
+  const wrong = (await findMissingExports(sources, originalText)) ?? missing;
+  const loaded = staticallyReached(project.entry, project.modules);
+  for (const { importer, line, exporter, name } of wrong) {
+    if (loaded.has(importer))
+      throw errorAt(importer, line, `No matching export in "${shown(exporter)}" for import "${name}"`);
+  }
+  const types = missing.filter(
+    (one) => !wrong.some(({ exporter, name }) => exporter === one.exporter && name === one.name),
+  );
+  const withTypes = async ([path, source]: readonly [string, Source]): Promise<[string, Source]> => {
+    const names = new Set(types.filter(({ exporter }) => exporter === path).map(({ name }) => name));
+    if (names.size === 0) return [path, source];
+    const code = await withTypeExports(path, source.printed, [...names]);
+    return [path, { ...source, code, printed: code }];
   };
+  return {
+    ...project,
+    modules: new Map(await Promise.all([...project.modules].map(withTypes))),
+    candidates: new Map(await Promise.all([...project.candidates].map(withTypes))),
+  };
+}
+
+const originalText: TextOf = (path) => {
+  const language = isJavaScript(path) || path.endsWith(".jsx") ? "js" : "ts";
+  return { contents: readFileSync(path, "utf8"), loader: path.endsWith("x") ? `${language}x` : language };
+};
+
+function errorAt(path: string, line: number, problem: string): Error {
+  return new Error(`${shown(path)}:${line}: ${problem}\n  ${linesOf(path)[line - 1]?.trim() ?? ""}`);
+}
+
+function linesOf(path: string): readonly string[] {
+  return readFileSync(path, "utf8").split("\n");
+}
+
+function shown(path: string): string {
+  return relative(".", path);
 }

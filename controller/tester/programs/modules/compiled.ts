@@ -1,4 +1,4 @@
-/** A user's modules after compilation: plain data, which a node's process and a board can run without esbuild. */
+/** What Node needs to load a user's modules: plain data, so that a node's process and a board need no compiler. */
 
 /** The name under which programs import Adrift. */
 export const ownPackage = "adrift-raft/node";
@@ -9,50 +9,31 @@ export const messageDescriptor = 3;
 /** The file beside the launcher that has the `CompiledProject`. */
 export const projectFile = "project.json";
 
-/** All paths are relative to the working directory, with `/`, so that they also hold for a copy on a board. */
+/** The file beside the launcher that Node's thread for hooks runs. */
+export const hooksFile = "hooks.mjs";
+
+/** All paths are relative to the working directory, with `/`, so that they also hold for a copy of the project. */
 export type CompiledProject = {
   readonly entry: string;
-  /** The user's own files, by path. Installed packages are not compiled. */
+  /** The user's own files, by path. Empty if Node can load all of them without hooks. */
   readonly modules: { readonly [path: string]: CompiledModule };
-  /** Whether it may give a package the path of its own files, for that to import them. */
-  readonly mayLendFiles: boolean;
 };
 
 /** One of the user's files. */
 export type CompiledModule = {
-  /** CommonJS that exports a `ModuleFactory`, with an inline source map. */
-  readonly code: string;
-  readonly isEsm: boolean;
-  /** Of an ES module. Those that it exports from a package with `*` are missing. */
-  readonly exportNames: readonly string[];
-  readonly hasTopLevelAwait: boolean;
-  /** Whether a default import gets all exports of CommonJS, as in Node, even if those have `__esModule`. */
-  readonly hasNodeInterop: boolean;
-  /** The files to which its literal specifiers lead. A package may have different ones for `import` and `require`. */
+  readonly format: ModuleFormat;
+  /** What Node runs in the place of the file; `null` if it reads the file itself. */
+  readonly code: string | null;
+  /** What `hookRequire` runs in the place of an ES module that needs hooks; otherwise `null`. */
+  readonly asCommonJs: string | null;
+  /** Whether `targets` take precedence over Node's own resolution, as `paths` in `tsconfig.json` do. */
+  readonly isTypeScript: boolean;
+  /** The files behind those literal specifiers that Node may not resolve. */
   readonly targets: { readonly [kind in RequestKind]: { readonly [specifier: string]: string } };
 };
 
+/** Node's names for the two kinds of modules. */
+export type ModuleFormat = "module" | "commonjs";
+
 /** How one module asks for another. */
 export type RequestKind = "import" | "require";
-
-/**
- * A module's code as a generator. It yields the specifier of each static import, and continues with that module's exports.
- * So the same code can load synchronously for `require`, and wait for its imports otherwise.
- */
-export type ModuleBody = Generator<string, void, object> | AsyncGenerator<string, void, object>;
-
-/** Prepares one run of a module's code. */
-export type ModuleFactory = (
-  module: { exports: unknown },
-  exports: unknown,
-  filename: string,
-  dirname: string,
-  scope: ModuleScope,
-) => () => ModuleBody;
-
-/** What compiled code has in the place of `import.meta`, `import()` and `require`. */
-export type ModuleScope = {
-  readonly meta: object;
-  import(specifier: unknown): Promise<object>;
-  readonly require: NodeJS.Require;
-};

@@ -1,6 +1,6 @@
 /** Which files with a function may run in Adrift's own process, and how the others fail. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { useTemporaryFolder } from "../../../../test/folders.fixture.ts";
@@ -11,19 +11,14 @@ import { Supervisor } from "../process/supervisor.ts";
 import { tryInProcess, withCommand } from "./function-file.ts";
 
 const folder = useTemporaryFolder();
-let packages = 0;
 
 /** The verdict of an echo whose handler first runs a statement; `null` if it needs processes. */
-function verdictWith(statement: string, library = "export default 1;") {
-  const name = `library${++packages}`;
-  mkdirSync(join(folder, "node_modules", name), { recursive: true });
-  writeFileSync(join(folder, "node_modules", name, "main.mjs"), library);
-  const path = join(folder, "node.mjs");
+function verdictWith(statement: string, atTopLevel = "") {
+  const name = "node.mjs";
+  const path = join(folder, name);
   writeFileSync(
     path,
-    `import crypto from "node:crypto"; import fs from "node:fs"; import zlib from "node:zlib";
-    import library from "${name}/main.mjs";
-    export async function unused() { setTimeout(unused); }
+    `import crypto from "node:crypto"; import zlib from "node:zlib"; ${atTopLevel}
     export default () => ({ echo({ echo }) { ${statement}; return { echo }; } });`,
   );
   return tryInProcess({ path, name, folder }, async (program) => {
@@ -32,27 +27,26 @@ function verdictWith(statement: string, library = "export default 1;") {
 }
 
 test.each([
-  '/* await */ library("async setTimeout")',
+  '/* await */ String("async setTimeout")',
   'crypto.randomBytes(4); crypto.randomUUID(); crypto.pbkdf2Sync("a", "b", 1, 4, "sha1")',
   "new Promise(() => {})",
-  'zlib.gunzipSync(zlib.gzipSync("a")); fs.readdirSync(".")',
+  'zlib.gunzipSync(zlib.gzipSync("a"))',
   'process.stderr.write("", () => {})',
 ])("%s is synchronous", async (statement) => {
-  expect(await verdictWith(statement, "export default (text) => text; export async function other() {}")).toBe("valid");
+  expect(await verdictWith(statement)).toBe("valid");
 });
 
 test.each([
-  "if (echo === null) setTimeout(library)",
-  "if (echo === null) library(async () => {})",
+  "if (echo === null) setTimeout(String)",
+  "if (echo === null) String(async () => {})",
   'Promise.resolve().then(() => Promise.reject(new Error("abandoned")))',
-  'fs.readFile("missing", (error) => { throw error; })',
   'zlib.gzip("a", () => {})',
   "crypto.randomBytes(4, () => {})",
   "String(process.env.ADRIFT_DATA)",
-  'if (echo === null) fs.writeFileSync("state", "")',
+  "if (echo === null) process.exit(0)",
+  "Date.now()",
   'if (echo === null) process.getBuiltinModule("node:sqlite")',
   "performance.now()",
-  'fs.writevSync(1, [Buffer.from("text")])',
   "return new Promise(() => {})",
   'Promise.reject(new Error("abandoned"))',
   "process.nextTick(() => {})",
@@ -61,12 +55,24 @@ test.each([
   expect(await verdictWith(statement)).toBeNull();
 });
 
+test.each(["fs", "node:child_process", "node:timers", "node:process"])(
+  "an import of %s needs processes",
+  async (name) => {
+    expect(await verdictWith("", `import "${name}";`)).toBeNull();
+  },
+);
+
 test.each([
-  "export default async () => {};",
-  "export default () => setTimeout(() => { throw new Error(); });",
-  "setInterval(() => { throw new Error(); }); export default () => {};",
-])("the package %s needs processes", async (library) => {
-  expect(await verdictWith("library()", library)).toBeNull();
+  ["", "Math.sinh = () => 0.5;"],
+  ["JSON.seen = echo", ""],
+])("a change of a built-in object by `%s%s` needs processes, and is undone", async (statement, atTopLevel) => {
+  const { sinh } = Math;
+  expect(await verdictWith(statement, atTopLevel)).toBeNull();
+  expect([Math.sinh, "seen" in JSON]).toEqual([sinh, false]);
+});
+
+test("a timer that no rule has found is caught when it starts", async () => {
+  expect(await verdictWith('String.constructor("setTimeout(() => { throw new Error(); })")()')).toBeNull();
 });
 
 test("an error during a start has the same stack trace in each bundle, so that a replay has the same fingerprint", async () => {

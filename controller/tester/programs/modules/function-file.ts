@@ -1,8 +1,9 @@
-/** Decides where a file with a function runs: in this process, which is fastest, or as processes if it is asynchronous. */
+/** Decides where a file with a function runs: in this process, which is fastest, or as processes. */
 
 import { mkdtempSync, realpathSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { basename, join } from "node:path";
+import { messageOf } from "../../../../device/errors.ts";
 import type { Program } from "../../../../device/node/index.ts";
 import {
   type EventLoop,
@@ -14,27 +15,19 @@ import {
 import type { Hosting } from "../../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
+import { UserError } from "../../../base/shell.ts";
 import type { ProgramCommand } from "../command.ts";
 import { OutsideWorld } from "../failures.ts";
 import { AsyncWatch } from "./async-watch.ts";
+import { watchBuiltIns } from "./built-ins.ts";
 import { CapturedOutput, type LogTarget } from "./captured-output.ts";
-import { compileProject, hasTopLevelAwait, type Project } from "./compile-project.ts";
+import { compileProject, type Project } from "./compile-project.ts";
+import { Interrupted, withGuard } from "./guard.ts";
+import { prepareInProcess, type RunModules } from "./in-process.ts";
 import { bundlePreload, launcherOf } from "./launcher.ts";
-import { programOf } from "./load-program.ts";
 
 /** `name` is for messages, and `folder` is the working directory of its processes. */
 export type FunctionFile = { readonly path: string; readonly name: string; readonly folder: string };
-
-/** What a program in this process must not use, as it appears in `Project.usedCode`. */
-const signsOfProcess = [
-  // It might keep a lock or a port, before its first wait reveals it.
-  /__async/,
-  // Nodes in this process have no disk.
-  /ADRIFT_DATA|"[^"\s]*sqlite[^"\s]*"|\b(?:writeFile|appendFile|createWriteStream)\b/,
-  /\b(?:write|writev|writeFile|appendFile|open|copyFile|cp|rename|link|symlink|truncate|mkdir|mkdtemp|rm|rmdir|unlink)Sync\b/,
-  // They have no uptime and no file descriptors of their own.
-  /\bperformance\b(?:\.|\s*\})|\buptime\(|"(?:node:)?child_process"/,
-];
 
 const projects = new WeakMap<FunctionFile, Promise<Project>>();
 
@@ -57,17 +50,20 @@ export async function tryInProcess<Result>(
   work: (program: Program) => Promise<Result>,
   logs?: LogTarget,
 ): Promise<Result | null> {
-  const project = await projectOf(file);
-  if (hasTopLevelAwait(project) || signsOfProcess.some((sign) => sign.test(project.usedCode))) return null;
+  const runModules = await prepareInProcess(await projectOf(file));
+  if (runModules === null) return null;
   const watch = new AsyncWatch();
   const output = new CapturedOutput(watch, logs);
+  const undoChanges = watchBuiltIns();
   try {
-    const program = await programOf(project, file.name, watch);
+    const program = await programOf(runModules, file.name, watch);
     // Each node runs the files again.
     output.take();
-    return output.hasEscaped ? null : await work(watched(program, watch, output));
+    if (undoChanges()) return null;
+    const result = await work(watched(program, watch, output));
+    return undoChanges() ? null : result;
   } catch (error) {
-    if (error instanceof OutsideWorld || output.hasEscaped) return null;
+    if (undoChanges() || error instanceof OutsideWorld) return null;
     throw error;
   } finally {
     output.stop();
@@ -104,6 +100,23 @@ export async function withCommand<Result>(
   }
 }
 
+/**
+ * Runs the modules once, to report their errors, and returns a program that runs them for each start of a node.
+ *
+ * @throws {UserError} if their code fails, or exports no function
+ */
+async function programOf(runModules: RunModules, name: string, watch: AsyncWatch): Promise<Program> {
+  const exported = await withGuard((guard) => guard(() => watch.run(runModules))).catch((error: unknown) => {
+    const endless = "its code outside of functions has not ended. Is there an endless loop?";
+    const problem = error instanceof Interrupted ? endless : messageOf(error);
+    throw new UserError(`${name} cannot be loaded: ${problem}`, { cause: error });
+  });
+  if (typeof exported.default !== "function") {
+    throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
+  }
+  return (node) => (runModules().default as Program)(node);
+}
+
 /** The program's turns throw `OutsideWorld` once it has started asynchronous work, whatever else they return or throw. */
 function watched(program: Program, watch: AsyncWatch, output: CapturedOutput): Program & Hosting {
   let hasWaited = false;
@@ -118,7 +131,7 @@ function watched(program: Program, watch: AsyncWatch, output: CapturedOutput): P
     return handlers;
   };
   const requireSync = (): void => {
-    if (watch.check() || hasWaited || output.hasEscaped) throw new OutsideWorld("the program is asynchronous");
+    if (watch.check() || hasWaited) throw new OutsideWorld("the program is asynchronous");
   };
   const start = (given: NodeStart): Turns => {
     const { turn } = startProgram(checked, given, loop);

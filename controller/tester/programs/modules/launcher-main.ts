@@ -2,12 +2,11 @@
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import type { AsyncProgram } from "../../../../device/node/index.ts";
-import * as ownExports from "../../../../device/program/index.ts";
 import { serveTo } from "../../../../device/program/serve.ts";
-import { type CompiledProject, messageDescriptor, projectFile } from "./compiled.ts";
-import { ModuleRegistry, ProjectCode } from "./module-registry.ts";
-import { bridgeNodeLoader } from "./node-loader-bridge.ts";
+import { type CompiledProject, hooksFile, messageDescriptor, projectFile } from "./compiled.ts";
+import { installHooks } from "./hooks/install.ts";
 
 /** Set by the preload, which collects the messages of a turn. */
 const virtualTime: { post(line: string): void } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
@@ -17,13 +16,12 @@ delete process.env["ADRIFT_OUTPUT"];
 if ("ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
 
 const project: CompiledProject = JSON.parse(readFileSync(join(__dirname, projectFile), "utf8"));
-const code = new ProjectCode(project, process.cwd(), { ownExports });
-const registry = new ModuleRegistry(code);
-bridgeNodeLoader(code, registry, project.mayLendFiles);
+const hooksInstalled = installHooks(project, process.cwd(), async () => pathToFileURL(join(__dirname, hooksFile)).href);
 
 // The modules run at `init`, so that a top-level `await` can take virtual time.
 serveTo(virtualTime?.post ?? ((line) => writeFileSync(messageDescriptor, line)), async (node) => {
-  const exported: { readonly default?: AsyncProgram } = await registry.import(code.entry, code.entry);
+  await hooksInstalled;
+  const exported: { readonly default?: AsyncProgram } = await import(pathToFileURL(project.entry).href);
   if (typeof exported.default === "function") return exported.default(node);
   throw new TypeError("The default export must be a function that takes a node and returns its handlers.");
 });

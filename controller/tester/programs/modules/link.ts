@@ -1,49 +1,86 @@
-/** Checks a project's static imports before any of it runs, as Node does, and finds the code that it uses. */
+/** Finds imports of names that no module exports, before any code runs. esbuild links a bundle for this, which is dropped. */
 
-import { readFileSync } from "node:fs";
-import { dirname } from "node:path";
-import type { PluginBuild } from "esbuild";
-import { isOwnFile } from "../project-files.ts";
-import { forNode, type Source } from "./compile-module.ts";
-import { ownPackage } from "./compiled.ts";
+import type { Loader, Message, PluginBuild } from "esbuild";
+import type { SourceFile } from "./read-source.ts";
+import type { ResolvedRequest } from "./resolve-request.ts";
+import { messagesIn } from "./translate.ts";
 
-/** For such a specifier, esbuild would bundle every file that might match. A `void` before it prevents that. */
-const patternRequest = /\b(?:import|require)\s*\(\s*(?=`|(["'])[^"'\n]*\1\s*\+)/g;
+/** One of the user's files, with resolved specifiers. */
+export type Source = Omit<SourceFile, "requests"> & { readonly requests: readonly ResolvedRequest[] };
+
+/** An import of `name` from the file `exporter`, which lacks it. `line` counts in the text that was linked. */
+export type MissingExport = {
+  readonly importer: string;
+  readonly line: number;
+  readonly exporter: string;
+  readonly name: string;
+};
+
+/** The text to link for a file. */
+export type TextOf = (path: string, source: Source) => { readonly contents: string; readonly loader: Loader };
+
+/** The names that modules other than the user's export, by specifier. */
+export type KnownExports = ReadonlyMap<string, readonly string[]>;
+
+const namespace = "module";
+const missingExport = new RegExp(`^No matching export in "${namespace}:(\\d+)" for import "(.*)"$`);
 
 /**
- * Returns a bundle of the code that the default export can reach. It serves only for searching: it has no comments, and
- * `async` and timers have names in it that begin with `__async`.
+ * Links the static imports among ES modules.
  *
- * @throws esbuild's failure for a syntax error, a missing file or a missing export
+ * @returns `null` if esbuild refuses the code for another reason, such as an assignment to a constant, which Node would load
  */
-export async function link(entry: string, modules: ReadonlyMap<string, Source>): Promise<string> {
-  const { build } = await import("esbuild");
+export async function findMissingExports(
+  sources: ReadonlyMap<string, Source>,
+  textOf: TextOf = (_path, { printed }) => ({ contents: printed, loader: "js" }),
+  known: KnownExports = new Map(),
+): Promise<readonly MissingExport[] | null> {
+  // For a computed import, esbuild would read every file that might match.
+  const linked = new Map([...sources].filter(([, each]) => each.format === "module" && !each.hasComputedImport));
+  const keys = [...linked.keys(), ...known.keys()];
+  const keyOf = ({ specifier, target }: ResolvedRequest) => target ?? specifier;
+  const hasLinks = [...linked.values()].some(({ requests }) => requests.some((each) => keys.includes(keyOf(each))));
+  if (!hasLinks) return [];
+
+  // esbuild sees each module under its index in `keys`.
   const setup = ({ onResolve, onLoad }: PluginBuild): void => {
-    onResolve({ filter: /^/ }, ({ path, importer, kind }) => {
-      const requests = modules.get(importer)?.requests ?? [];
-      const target = requests.find(({ specifier }) => specifier === path)?.target ?? null;
-      const isFollowed =
-        target === null
-          ? kind === "import-statement" && path !== ownPackage && !path.startsWith("file:")
-          : kind !== "dynamic-import" && isOwnFile(target);
-      return isFollowed ? null : { path, external: true };
+    onResolve({ filter: /^/ }, ({ path, importer, namespace: from }) => {
+      if (from !== namespace) return { path, namespace };
+      const { requests = [] } = linked.get(keys[Number(importer)] ?? "") ?? {};
+      const request = requests.find(({ specifier, isStatic }) => isStatic && specifier === path);
+      const index = request === undefined ? -1 : keys.indexOf(keyOf(request));
+      return index === -1 ? { path, external: true } : { path: String(index), namespace };
     });
-    onLoad({ filter: /\.[cm]?[jt]sx?$/ }, ({ path }) => ({
-      contents: readFileSync(path, "utf8").replace(patternRequest, "$&void "),
-      loader: "default",
-    }));
+    onLoad({ filter: /^/, namespace }, ({ path }) => {
+      const key = keys[Number(path)] ?? "";
+      const source = linked.get(key);
+      return source === undefined ? { contents: moduleExporting(known.get(key) ?? []) } : textOf(key, source);
+    });
   };
-  const waitsAtTopLevel = [...modules.values()].some((source) => source.hasTopLevelAwait);
-  const contents = `import * as entry from ${JSON.stringify(entry)}; export default entry.default;`;
-  const { outputFiles } = await build({
-    ...forNode,
-    stdin: { contents, resolveDir: dirname(entry) },
+  const missing = (await errorsOfLinking(linked.size, setup)).map(({ text, location }) => {
+    const [, exporter, name] = missingExport.exec(text) ?? [];
+    if (name === undefined || location === null) return null;
+    const importer = keys[Number(location.file.slice(namespace.length + 1))] ?? "";
+    return { importer, line: location.line, exporter: keys[Number(exporter)] ?? "", name };
+  });
+  return missing.every((each) => each !== null) ? missing : null;
+}
+
+async function errorsOfLinking(modules: number, setup: (build: PluginBuild) => void): Promise<readonly Message[]> {
+  const { build } = await import("esbuild");
+  return await build({
+    stdin: { contents: Array.from({ length: modules }, (_, index) => `import "${index}";`).join("\n") },
     bundle: true,
     format: "esm",
-    supported: { "async-await": waitsAtTopLevel },
-    define: { setTimeout: "__asyncTimer", setInterval: "__asyncTimer", setImmediate: "__asyncTimer" },
-    plugins: [{ name: "own-files", setup }],
-  });
-  // Each file's part begins with a comment that has its path.
-  return (outputFiles[0]?.text ?? "").replace(/^\s*\/\/.*/gm, "");
+    // Hides `require`, whose computed specifiers would also be searched for.
+    define: { require: "adriftRequire" },
+    tsconfigRaw: { compilerOptions: { experimentalDecorators: true } },
+    write: false,
+    logLevel: "silent",
+    plugins: [{ name: "modules", setup }],
+  }).then(() => [], messagesIn);
+}
+
+function moduleExporting(names: readonly string[]): string {
+  return `let value; export { ${names.map((name) => `value as ${JSON.stringify(name)}`).join(", ")} };`;
 }
