@@ -27,9 +27,10 @@ class Ledger {
     const path = process.env["ADRIFT_TIMESTAMPS"];
     if (path === undefined) return;
     try {
-      this.#descriptor = openSync(path, "a+");
+      // The bench would take a file that is open for reading and writing for a database of the program.
+      this.#descriptor = openSync(path, "a");
       // A kill may have cut the last line short. The next entry begins with a line break too.
-      for (const line of readFileSync(this.#descriptor, "utf8").match(/^\[.*\]$/gm) ?? []) this.#add(JSON.parse(line));
+      for (const line of readFileSync(path, "utf8").match(/^\[.*\]$/gm) ?? []) this.#add(JSON.parse(line));
     } catch {
       // A confined program may lack access. Its files' timestamps are then unknown after a restart.
       this.#descriptor = null;
