@@ -19,6 +19,7 @@ const model = `
     const path = "/" + Math.floor(index / 10);
     return random.chance(1, 2) ? { method: "PUT", path, body: index + 1 } : { method: "GET", path };
   };
+  export const recoveryMs = 2_000;
   export const finalReads = (calls) => [...new Set(calls.map(({ input }) => input.path))].map((path) => ({ method: "GET", path }));`;
 
 /** `store` defines `get(key)` and `put(key, value)`. The server never replicates. */
@@ -99,6 +100,19 @@ test("a run repeats although the program sends its own paths", async () => {
   const result = await testStore("const get = () => __filename, put = () => {};", "--node-count 1");
   expect(result).toMatchObject({ verdict: "invalid", difference: null });
   expect((await run("replay latest --json")).same).toBe(true);
+});
+
+test("a function outside the working directory has its own files too", async () => {
+  const source = temporaryFolder();
+  writeFileSync(
+    join(source, "ids.ts"),
+    `import { appendFileSync, statSync } from "node:fs";
+    const file: URL = new URL("count", import.meta.url);
+    export default () => ({ generate: () => (appendFileSync(file, "x"), { id: statSync(file).size }) });`,
+  );
+  const { promises } = await createProject().run(`test --json -w unique-ids --time-limit 1 ${join(source, "ids.ts")}`);
+  expect([promises[0].verdict, promises[0].name]).toEqual(["invalid", expect.stringContaining("unique")]);
+  expect(readdirSync(source)).toEqual(["ids.ts"]);
 });
 
 test("a stack trace names the user's file", async () => {

@@ -24,6 +24,8 @@ export type ProgramCommand = {
   readonly isAdapter?: boolean;
   /** The random name of the folder with its launcher, which appears in stack traces. */
   readonly bundleFolder?: string;
+  /** The folders of the user's modules, if the arguments name only Adrift's launcher. */
+  readonly sourceFolders?: readonly string[];
   /** Set if it runs in a copy of the project, whose top is `top`. A path below `root` stands for that below `original`. */
   readonly copy?: { readonly root: string; readonly original: string; readonly top: string };
   /** Whether it has a view of the file system of its own, in which it could not find such a copy. */

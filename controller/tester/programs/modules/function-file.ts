@@ -21,7 +21,7 @@ import { OutsideWorld } from "../failures.ts";
 import { AsyncWatch } from "./async-watch.ts";
 import { watchBuiltIns } from "./built-ins.ts";
 import { CapturedOutput, type LogTarget } from "./captured-output.ts";
-import { compileProject, type Project } from "./compile-project.ts";
+import { compileProject, foldersOf, type Project } from "./compile-project.ts";
 import { Interrupted, withGuard } from "./guard.ts";
 import { prepareInProcess, type RunModules } from "./in-process.ts";
 import { bundlePreload, launcherOf } from "./launcher.ts";
@@ -90,6 +90,7 @@ export async function withCommand<Result>(
       file: process.execPath,
       args: [join(temporary, files[0].name)],
       folder: project.folder,
+      sourceFolders: foldersOf(project),
       environment: process.env,
       hasWallClock: true,
       ownsOutput: true,

@@ -27,6 +27,9 @@ export type FileFindings = {
   readonly sharing: string | null;
 };
 
+const tooManyUses =
+  "The nodes have used files outside the project too often to check whether they share data. Use a lower --rate or --time-limit.";
+
 /** The nodes' files in one run. */
 export class DataDirectories {
   readonly #cleanup: CleanupProcess;
@@ -86,16 +89,17 @@ export class DataDirectories {
   finish(wereIdle: boolean): FileFindings {
     if (this.#borrowed === null) return { written: [], bypasses: [], sharing: null };
     const { from, set, atMs } = this.#borrowed;
-    const { uses, isComplete } = takeJournal(journalOf(set));
+    const uses = takeJournal(journalOf(set));
+    if (uses === null) return { written: this.#giveBack(wereIdle), bypasses: [], sharing: tooManyUses };
     const { sharing, bypasses } = from.outside.judgeRun([...uses, ...usesOfOpenFiles(this.#openFiles)]);
-    const excess = isComplete ? null : from.snapshot.findChangedExcess(atMs);
+    const excess = uses.some(({ use }) => use === "begin") ? null : from.snapshot.findChangedExcess(atMs);
     return { written: this.#giveBack(wereIdle), bypasses, sharing: sharing ?? (excess && excessSentence(excess)) };
   }
 
   /** Like `finish`, after a start without requests. What it has written elsewhere counts for the next run. */
   finishProbe(wasIdle: boolean): void {
     if (this.#borrowed === null) return;
-    const { uses } = takeJournal(journalOf(this.#borrowed.set));
+    const uses = takeJournal(journalOf(this.#borrowed.set)) ?? [];
     this.#borrowed.from.outside.noteProbe(uses.map((use) => ({ ...use, start: 0 })));
     this.#giveBack(wasIdle);
   }

@@ -1,6 +1,6 @@
 /** Collects how the nodes have used files outside their own folders. */
 
-import { readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync, statSync } from "node:fs";
 import { z } from "zod";
 import { parseJson } from "../../../../device/json.ts";
 import type { OutsideUse } from "../../../../device/program/protocol/files.ts";
@@ -15,13 +15,16 @@ const outsideUse: z.ZodType<OutsideUse> = z.object({
   wasEmpty: z.literal(true).optional(),
 });
 
-/** Reads and removes a journal. `isComplete` is false if the program has kept none, as in most languages. */
-export function takeJournal(path: string): { readonly uses: readonly OutsideUse[]; readonly isComplete: boolean } {
-  const lines = orElse(() => readFileSync(path, "utf8").split("\n"), []);
+/** About a million uses. */
+const journalBytesMax = 128 << 20;
+
+/** Reads and removes a journal. It is empty if the program has kept none, as in most languages, and `null` if it is too large. */
+export function takeJournal(path: string): readonly OutsideUse[] | null {
+  const size = statSync(path, { throwIfNoEntry: false })?.size ?? 0;
+  const text = size > journalBytesMax ? null : size === 0 ? "" : readFileSync(path, "utf8");
   orElse(() => rmSync(path), undefined);
   // The last line is empty, or that of a process which was killed as it wrote.
-  const uses = lines.flatMap((line) => orElse(() => outsideUse.parse(parseJson(line)), []));
-  return { uses, isComplete: uses.some(({ use }) => use === "begin") };
+  return text?.split("\n").flatMap((line) => orElse(() => outsideUse.parse(parseJson(line)), [])) ?? null;
 }
 
 /** Their order is unknown, so all writes come first. A log may be open for reading, and never be read. */

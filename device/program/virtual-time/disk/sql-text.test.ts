@@ -1,5 +1,8 @@
+import { createRequire } from "node:module";
 import { expect, test } from "vitest";
-import { mayWrite, splitStatements, summaryOf } from "./sql-text.cjs";
+
+const sqlText: typeof import("./sql-text.cjs") = createRequire(import.meta.url)("./sql-text.cjs");
+const { mayWrite, splitStatements, summaryOf } = sqlText;
 
 test.each([
   [[""]],

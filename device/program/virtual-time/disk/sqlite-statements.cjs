@@ -14,7 +14,7 @@ const { mayWrite, splitStatements, summaryOf } = require("./sql-text.cjs");
 
 /** @typedef {(file: string, statement: string) => void} OnCommit Gets the first statement that has written in the transaction. */
 /** @typedef {{ connection: SqliteConnection, name: string, outside: string | null, uncommitted: string | null }} DatabaseFile */
-/** @typedef {{ file: DatabaseFile, write: string | null }} Statement `write` is the summary of one that may write. */
+/** @typedef {{ file: DatabaseFile, write: string | null, rollsBack?: boolean }} Statement `write` is the summary of one that may write. */
 
 const waysToRun = ["run", "get", "all", "iterate"];
 
@@ -37,7 +37,9 @@ function followStatements({ Database, Statement, replaceDatabase }, onCommit) {
   }
   intercept(prototype, "exec", (exec, args, connection) => {
     const [sql] = args;
-    if (typeof sql !== "string" || !files.has(connection)) return exec(...args);
+    const file = files.get(connection);
+    const isFollowed = file !== undefined && (onCommit !== null || file.outside !== null);
+    if (typeof sql !== "string" || !isFollowed) return exec(...args);
     const run = (/** @type {string} */ part) => follow(statementOf(connection, part), () => exec(part), onCommit);
     return splitStatements(sql).map(run).at(-1);
   });
@@ -77,13 +79,14 @@ function open(Database, args, newTarget) {
 /** @type {(connection: SqliteConnection, sql: unknown) => Statement | undefined} */
 function statementOf(connection, sql) {
   const file = files.get(connection);
-  return file && typeof sql === "string" ? { file, write: mayWrite(sql) ? summaryOf(sql) : null } : undefined;
+  if (file === undefined || typeof sql !== "string") return undefined;
+  return { file, write: mayWrite(sql) ? summaryOf(sql) : null, rollsBack: /^\s*rollback\b/i.test(sql) };
 }
 
 /** @type {(statement: Statement | undefined, run: () => unknown, onCommit: OnCommit | null) => unknown} */
 function follow(statement, run, onCommit) {
   if (statement === undefined) return run();
-  const { file, write } = statement;
+  const { file, write, rollsBack = false } = statement;
   if (file.outside !== null) record("read", file.outside);
   if (file.outside !== null && write !== null) record("write", file.outside);
   const result = run();
@@ -94,7 +97,7 @@ function follow(statement, run, onCommit) {
     // Before Node 22.16, every write counts as a commit.
     const isOpen = first !== null && (connection.isTransaction ?? connection.inTransaction) === true;
     file.uncommitted = isOpen ? first : null;
-    if (first !== null && !isOpen) onCommit(name, first);
+    if (first !== null && !isOpen && !rollsBack) onCommit(name, first);
   };
   if (write !== null && isIterator(result)) afterLast(result, end);
   else end();

@@ -1,6 +1,6 @@
 /** The user's project as it was when the test began. Every node of every run starts from it, even if the user edits a file meanwhile. */
 
-import { constants, copyFileSync, lstatSync, mkdirSync, readdirSync } from "node:fs";
+import { constants, copyFileSync, lstatSync, mkdirSync, readdirSync, statSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join, parse, resolve } from "node:path";
 import { errorCode } from "../../../../../device/errors.ts";
@@ -15,20 +15,23 @@ export type ProjectFolders = readonly string[];
 /** How many files beyond the limits of a copy are checked for changes after a run. */
 const checkedMax = 100_000;
 
-/** The working directory, and the folders of the scripts that the command names elsewhere. */
-export function projectFoldersOf({ folder, args, isAdapter, ownsOutput, isConfined }: ProgramCommand): ProjectFolders {
-  if (isConfined === true) return [];
-  const working = realPath(folder);
-  // The adapter and the launcher of a function are Adrift's own scripts.
-  const words = isAdapter === true ? args.slice(1) : ownsOutput === true ? [] : args;
-  const scripts = words.filter((word) => /\.(?:[cm]?[jt]sx?|py|rb|sh)$/.test(word) && !word.includes("node_modules"));
-  const others = scripts
-    .map((word) => resolve(working, word))
-    .filter((path) => orElse(() => !lstatSync(path).isDirectory(), false))
-    .map((path) => dirname(realPath(path)))
-    .filter((each) => parse(each).root === parse(working).root)
+/** The working directory, and the folders of the program's source elsewhere. */
+export function projectFoldersOf(command: ProgramCommand): ProjectFolders {
+  if (command.isConfined === true) return [];
+  const working = realPath(command.folder);
+  const others = (command.sourceFolders ?? foldersOfScripts(command))
+    .filter((each) => parse(each).root === parse(working).root && !each.includes("node_modules"))
     .filter((each) => ![homedir(), tmpdir()].some((general) => isWithin(realPath(general), each)));
   return outermost([working, ...others]);
+}
+
+function foldersOfScripts({ folder, args, isAdapter }: ProgramCommand): readonly string[] {
+  // The adapter is Adrift's own script.
+  return (isAdapter === true ? args.slice(1) : args)
+    .filter((word) => /\.(?:[cm]?[jt]sx?|py|rb|sh)$/.test(word))
+    .map((word) => resolve(folder, word))
+    .filter((path) => orElse(() => statSync(path).isFile(), false))
+    .map((path) => dirname(realPath(path)));
 }
 
 /** One test's snapshot. */
