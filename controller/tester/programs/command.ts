@@ -28,6 +28,8 @@ export type ProgramCommand = {
   readonly sourceFolders?: readonly string[];
   /** Set if it runs in a copy of the project, whose top is `top`. A path below `root` stands for that below `original`. */
   readonly copy?: { readonly root: string; readonly original: string; readonly top: string };
+  /** Set in real time, where its processes may leave their group. */
+  readonly mayStartDaemons?: boolean;
   /** Whether it has a view of the file system of its own, in which it could not find such a copy. */
   readonly isConfined?: boolean;
 };
@@ -57,7 +59,7 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "s
 /** The command with an environment in which the preload only watches the files of Node.js programs. */
 export function inRealTime(command: ProgramCommand): ProgramCommand {
   const variables = { ADRIFT_REAL_TIME: "1", NODE_OPTIONS: optionsWithPreload(command) };
-  return { ...command, environment: { ...command.environment, ...variables } };
+  return { ...command, mayStartDaemons: true, environment: { ...command.environment, ...variables } };
 }
 
 function optionsWithPreload(command: ProgramCommand): string {

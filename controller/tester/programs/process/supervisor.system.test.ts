@@ -1,4 +1,6 @@
+import { readFileSync } from "node:fs";
 import { expect, onTestFinished, test } from "vitest";
+import { orElse } from "../../../base/file-system.ts";
 import { NodeFailure } from "../failures.ts";
 import { Supervisor } from "./supervisor.ts";
 import type { Allowance } from "./time-limit.ts";
@@ -38,6 +40,28 @@ test("the end of a program is reported although a process outside of its group h
     const child = child_process.spawn(process.execPath, ["-e", "setInterval(() => console.error(), 100)"], { detached: true, stdio: "inherit" });
     process.exit(3);`);
   expect([message, lastErrors]).toEqual([expect.stringContaining("ended by itself, with the exit status 3"), []]);
+});
+
+test.skipIf(process.platform !== "linux")("a daemon that has lost its parent is killed with its program", async () => {
+  const daemon = "setsid sh -c 'sleep 300 >/dev/null 2>&1 & echo $!'";
+  const args = ["-c", `${daemon}; exec sleep 300`];
+  const command = { file: "sh", args, folder: ".", environment: process.env, mayStartDaemons: true };
+  const ignore = () => undefined;
+  const pid = await new Promise<number>((resolve) => {
+    const onLine = (line: string) => {
+      program.kill();
+      resolve(Number(line));
+    };
+    const program = new Supervisor(
+      "n0",
+      command,
+      { follow: ignore },
+      { watch: ignore, forget: ignore },
+      { onLine, onFailure: ignore },
+    );
+  });
+  // A process that has ended has no command line, even before it is reaped.
+  await expect.poll(() => orElse(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"), ""), { timeout: 60_000 }).toBe("");
 });
 
 test("standard error without line breaks is read in parts", async () => {

@@ -2,6 +2,7 @@
 
 import { isUtf8 } from "node:buffer";
 import type { ChildProcess, StdioOptions } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { createInterface } from "node:readline";
 import { Readable, Transform } from "node:stream";
 import { pathToFileURL } from "node:url";
@@ -15,6 +16,7 @@ import type { ProgramCommand } from "../command.ts";
 import { NodeFailure, Runaway } from "../failures.ts";
 import { goHeadline, goReportLines, readGoReport } from "../go-report.ts";
 import { messageDescriptor } from "../modules/compiled.ts";
+import { markVariable, processesOf } from "./daemons.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { familyOf, ProcessMeter } from "./meter.ts";
 import { splitOutput } from "./shared-output.ts";
@@ -71,6 +73,8 @@ export class Supervisor {
   #goReport: string[] = [];
   #isOver = false;
   readonly #command: ProgramCommand;
+  /** `null` unless the command may start daemons. */
+  readonly #mark: string | null;
 
   /** Starts the program of the node `name`. */
   constructor(
@@ -88,7 +92,12 @@ export class Supervisor {
     this.#wrappers = wrappers;
     const descriptor = ownsOutput ? messageDescriptor : 1;
     const stdio: StdioOptions = ownsOutput ? ["pipe", "pipe", "pipe", "pipe"] : "pipe";
-    const env = ownsOutput ? { ...environment, ADRIFT_OUTPUT: String(descriptor) } : environment;
+    this.#mark = command.mayStartDaemons === true ? randomUUID() : null;
+    const env = {
+      ...environment,
+      ...(ownsOutput && { ADRIFT_OUTPUT: String(descriptor) }),
+      ...(this.#mark !== null && { [markVariable]: this.#mark }),
+    };
     // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
     const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
     this.#child = child;
@@ -124,7 +133,9 @@ export class Supervisor {
 
   /** The program's processes. Empty except on Linux. */
   get pids(): readonly number[] {
-    return this.#child.pid === undefined ? [] : familyOf(this.#child.pid);
+    const { pid } = this.#child;
+    if (pid === undefined) return [];
+    return this.#mark === null ? familyOf(pid) : processesOf(pid, this.#mark);
   }
 
   /** Sends each line in a separate write, because some programs read only one line at a time. */
@@ -132,10 +143,11 @@ export class Supervisor {
     this.#child.stdin?.write(`${line}\n`);
   }
 
-  /** Signals the program's process group. Not on Windows. */
+  /** Signals the program's processes. Not on Windows. */
   signal(signal: "SIGSTOP" | "SIGCONT"): void {
     const { pid } = this.#child;
-    if (pid !== undefined && !this.#isOver) orElse(() => process.kill(-pid, signal), false);
+    if (pid === undefined || this.#isOver) return;
+    for (const target of [-pid, ...this.#daemons()]) orElse(() => process.kill(target, signal), false);
   }
 
   /** Fails unless `clearLimit` is called in time. */
@@ -154,7 +166,9 @@ export class Supervisor {
     this.#isOver = true;
     const { pid, stdin, stdout, stderr } = this.#child;
     clearInterval(this.#checks);
+    const daemons = this.#daemons();
     platform.killGroup(this.#child);
+    for (const daemon of daemons) orElse(() => process.kill(daemon, "SIGKILL"), false);
     if (pid !== undefined) this.#cleanup.forget(pid);
     stdin?.destroy();
     if (this.#command.isServer !== true) this.#messages?.destroy();
@@ -162,6 +176,13 @@ export class Supervisor {
     setTimeout(() => {
       for (const stream of [stdout, stderr]) stream?.destroy();
     }, closeMsMax).unref();
+  }
+
+  /** All processes that may be outside the group. After its exit, the id of the first one may belong to another program. */
+  #daemons(): readonly number[] {
+    const { pid, exitCode, signalCode } = this.#child;
+    if (this.#mark === null) return [];
+    return processesOf(exitCode === null && signalCode === null ? pid : undefined, this.#mark);
   }
 
   #read(text: string): void {
