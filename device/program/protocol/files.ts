@@ -26,8 +26,8 @@ export type FileCall =
   | { readonly call: "rename" | "link"; readonly source: DataPath | null; readonly path: DataPath }
   /** These may affect a whole tree. A symbolic link counts as a copy. */
   | { readonly call: "mkdir" | "remove" | "copy"; readonly path: DataPath }
-  /** The command `sync`. */
-  | { readonly call: "sync" }
+  /** The command `sync`, or any other child process, which may have flushed any file. */
+  | { readonly call: "sync" | "child" }
   /** SQLite has ended a transaction in which `statement` was the first to write. `file` is the database's name. */
   | { readonly call: "commit"; readonly file: string; readonly statement: string };
 

@@ -19,8 +19,8 @@ const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY, O_DSYNC = 0, O_SYNC = 0 } = constant
 /** Set by the bench if the run has faults that stop nodes. */
 const root = defined(process.env["ADRIFT_WATCHED_DATA"]);
 
-/** A command line that runs `sync`, directly or in a shell. */
-const syncCommand = /(^|-c |[;&] *)(\S*\/)?sync($|[ ;&])/;
+/** The command line of `sync` alone, directly or in a shell. It flushes all files. */
+const syncCommand = /^(\/bin\/sh -c )?((\/usr)?\/bin\/)?sync$/;
 
 /** @type {Set<unknown>} The descriptors that the bench knows. A closed one stays until its number is used again. */
 const descriptors = new Set();
@@ -77,16 +77,16 @@ function reportFileCalls(binding) {
   }
   splitWriteFileSync(binding);
   reportJobs(binding, "CpDirJob", ([, path]) => noteChange("copy", path));
-  followSyncCommand();
+  reportChildren();
 }
 
-/** The command `sync` flushes in another process, where no call is intercepted. */
-function followSyncCommand() {
+/** Another process may flush too, and its calls are not intercepted. Only a synchronous one is possible in virtual time. */
+function reportChildren() {
   const binding = nativeBinding("spawn_sync");
   if (binding === null) return;
   intercept(binding, "spawn", (spawn, [options]) => {
     const result = spawn(options);
-    if (result.status === 0 && syncCommand.test(options.args.join(" "))) report({ call: "sync" });
+    report({ call: result.status === 0 && syncCommand.test(options.args.join(" ")) ? "sync" : "child" });
     return result;
   });
 }

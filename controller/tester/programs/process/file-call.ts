@@ -24,7 +24,7 @@ const fileCall: z.ZodType<FileCall> = z.discriminatedUnion("call", [
   z.object({ call: z.literal("flush"), descriptor, scope }),
   z.object({ call: z.literal(["rename", "link"]), source: path.nullable(), path }),
   z.object({ call: z.literal(["mkdir", "remove", "copy"]), path }),
-  z.object({ call: z.literal("sync") }),
+  z.object({ call: z.literal(["sync", "child"]) }),
   z.object({ call: z.literal("commit"), file: z.string(), statement: z.string() }),
 ]);
 

@@ -55,6 +55,9 @@ export class CallDecoder {
         return yield* this.#copy(call.path);
       case "sync":
         return yield* this.#flushAll();
+      case "child":
+        if (this.#tree.isDirty) throw new UnreportedChange(this.#tree.lastChanged);
+        return;
       case "commit":
         return yield { kind: "commit", path: [call.file], statement: call.statement };
       default:

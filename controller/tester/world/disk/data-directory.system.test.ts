@@ -67,11 +67,11 @@ test.each([
     'const { O_CREAT, O_DSYNC, O_WRONLY } = fs.constants; fs.writeFileSync("a", "ab", { flag: O_CREAT | O_DSYNC | O_WRONLY });',
     [...written, "flush the data of a"],
   ],
-  ...['execFileSync("sync", ["a"])', 'execSync("true && sync a")'].map((call) => [
+  ...['execFileSync("sync")', 'execSync("sync")'].map((call) => [
     `fs.writeFileSync("a", "ab"); require("node:child_process").${call};`,
     [...written, "flush a", "flush the data directory"],
   ]),
-  ['fs.writeFileSync("a", "ab"); require("node:child_process").execSync("echo sync");', written],
+  ['require("node:child_process").execSync("echo sync"); fs.writeFileSync("a", "ab");', written],
   ['await promisify(fs.fdatasync)(fs.openSync(".", "r"));', ["flush the data directory"]],
   ['await require("node:stream/promises").pipeline(["ab"], fs.createWriteStream("a"));', written],
   [
@@ -126,9 +126,19 @@ test("a crash within a copy leaves its target empty", async () => {
   expect([read("a"), read("b")]).toEqual(["", "new"]);
 });
 
+test.each(["sync /", "sh -c 'true && sync'"])(
+  "a power cut leaves all files alone if `%s` may have flushed one",
+  async (line) => {
+    const { directory } = await follow(
+      `fs.writeFileSync("a", "ab"); require("node:child_process").execSync("${line}");`,
+    );
+    expect([directory.stop(createRandom(1)).unflushed, directory.unfollowed]).toEqual([0, ["a"]]);
+  },
+);
+
 test("a power cut leaves all files alone if another process has written one", async () => {
   const other = `require("node:child_process").execFileSync(process.execPath, ["-e", "fs.writeFileSync('b', '')"]);`;
-  const { directory, read } = await follow(`fs.writeFileSync("a", "ab"); ${other}`);
+  const { directory, read } = await follow(`${other} fs.writeFileSync("a", "ab");`);
   expect(directory.stop(createRandom(1))).toMatchObject({ unflushed: 0 });
   expect([directory.unfollowed, read("a")]).toEqual([["b"], "ab"]);
 });

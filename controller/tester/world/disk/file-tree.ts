@@ -48,6 +48,8 @@ export class FileTree {
   /** The files with unflushed content, also those that have no name any more, and the bytes written to each. */
   readonly #dirtyFiles = new Map<CachedFile, number>();
   #dirtyBytes = 0;
+  /** The path of the last operation that was not a flush. */
+  lastChanged: Path = [];
 
   /** Whether a power cut could change anything. */
   get isDirty(): boolean {
@@ -83,6 +85,7 @@ export class FileTree {
   /** Applies an operation. Returns `false`, and changes nothing, if this tree lacks what it refers to. */
   apply(operation: Operation): boolean {
     const inode = this.find(operation.path);
+    if (operation.kind !== "flush") this.lastChanged = operation.path;
     switch (operation.kind) {
       case "create":
         return this.#name(operation, new CachedFile());
