@@ -12,8 +12,10 @@ import {
 } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
+import { createRandom } from "../../../../../device/random.ts";
 import { temporaryFolder } from "../../../../../test/folders.fixture.ts";
 import type { ProgramCommand } from "../../../programs/command.ts";
+import { DataDirectory } from "../data-directory.ts";
 import { NodeFolder } from "./node-folder.ts";
 import { copyLimits } from "./project-listing.ts";
 import { ProjectSnapshot, projectFoldersOf } from "./project-snapshot.ts";
@@ -60,6 +62,17 @@ test("a reset undoes all changes, also if the user has edited the project meanwh
     [],
   ]);
   expect(node.project.findChanges()).toEqual([]);
+});
+
+test("a wipe brings back the project's files, which a power cut can then reach again", () => {
+  const { node, at } = createProject("a").start();
+  const directory = new DataDirectory(node.data, node);
+  writeFileSync(at("a"), "written by native code");
+  directory.stop(createRandom(1));
+  expect(directory.unfollowed).toEqual([".", "a"]);
+  directory.wipe();
+  directory.stop(createRandom(1));
+  expect([directory.unfollowed, directory.hasFiles, read(at("a"))]).toEqual([null, false, "a"]);
 });
 
 test("packages, virtual environments and the folders around are linked, and stored runs are left out", () => {
