@@ -1,11 +1,12 @@
 /** Each node has the project's files for itself, and data that nodes share elsewhere leaves a run without a verdict. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
+import { copyLimits } from "../../tester/world/disk/copies/project-listing.ts";
 
 /** One register for each ten requests. */
 const model = `
@@ -149,6 +150,20 @@ test("a common log and temporary files of the same name do not prevent a verdict
   const store = logging + inFile('require("node:os").tmpdir() + "/db.json"');
   expect((await createProject().testStore(store, "--node-count 2")).verdict).toBe("invalid");
 });
+
+test.skipIf(process.platform === "win32")(
+  "a server that keeps no journal gets no verdict if a file beyond the limits of a copy has changed",
+  async () => {
+    const { folder, write, testCommand } = createProject();
+    write("large", "");
+    truncateSync(join(folder, "large"), (copyLimits.mib << 20) + 1);
+    write("server.cjs", server(`fs.appendFileSync("large", "x"); ${inFile('"db.json"')}`));
+    // Without the preload, this stands for a server in another language.
+    write("start.sh", `NODE_OPTIONS= exec ${JSON.stringify(process.execPath)} server.cjs`);
+    const { verdict, promises } = await testCommand("--node-count 2", "sh start.sh");
+    expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(join(folder, "large"))]);
+  },
+);
 
 const hasPython = spawnSync("python3", ["--version"]).status === 0;
 

@@ -275,7 +275,7 @@ describe("adrift test with processes", () => {
 
   test("what a program has started ends with the run", async () => {
     await run("-w echo --real -- node forks.js");
-    const pids = readFileSync(join(folder, "pids"), "utf8").trim().split("\n").map(Number);
+    const pids = readFileSync(join(folder, "runs/latest/files/n0/project/pids"), "utf8").trim().split("\n").map(Number);
     expect(pids.length).toBeGreaterThan(0);
     await vi.waitFor(() => expect(pids.filter(isAlive)).toEqual([]), { timeout: 120_000 });
   });

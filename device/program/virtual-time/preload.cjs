@@ -28,8 +28,9 @@ else if (isMainThread && !isDenied && !isTool()) {
   else watchFilesOnly();
 }
 
+/** A journal of the HTTP adapter or of a launcher would pass for one of the program that it starts, in whatever language. */
 function watchFilesOnly() {
-  if (!isLauncher()) require("./disk/real-time.cjs").watchFilesOnly();
+  if (!isLauncher() && !entry.endsWith("http-adapter.cjs")) require("./disk/real-time.cjs").watchFilesOnly();
 }
 
 /** Whether this process is a launcher such as npx, which needs real time. */
