@@ -35,6 +35,7 @@ const systemSubjects: Readonly<Record<string, string>> = {
   "controller/cli/tester": "controller/tester",
   "controller/course": "controller/course",
   "controller/experiment": "controller/experiment",
+  "controller/tester": "controller/tester",
   "device/board": "controller/bench",
   "device/program": "controller/tester",
   "test/kafka": "controller/bench",
