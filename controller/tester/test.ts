@@ -15,7 +15,7 @@ import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { localAddresses } from "./programs/local-ports.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { measureBaseline } from "./run/baseline-run.ts";
+import { measureBaseline, withCheckedOutages } from "./run/baseline-run.ts";
 import type { RunWatcher } from "./run/driver.ts";
 import { executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { readLogs, restoreLogs } from "./run/node-logs.ts";
@@ -187,10 +187,15 @@ async function runSeeds(
 ): Promise<ReportedRun> {
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
-  const quiet = { onProgress: () => undefined, isInterrupted: watcher.isInterrupted };
-  const baseline = await measureBaseline({ ...settings, isRealTime: realTime !== null }, (calm) =>
-    runOne(calm, { cleanup: tools.cleanup, logFolder: tools.logFolder, watcher: quiet }),
-  );
+  const timed = { ...settings, isRealTime: realTime !== null };
+  const runAside = async (calm: RunSettings) => {
+    const logs = readLogs(tools.logFolder);
+    const quiet = { onProgress: () => undefined, isInterrupted: watcher.isInterrupted };
+    const result = await runOne(calm, { cleanup: tools.cleanup, logFolder: tools.logFolder, watcher: quiet });
+    restoreLogs(tools.logFolder, logs);
+    return result;
+  };
+  const baseline = await measureBaseline(timed, runAside);
   const run = async (seed: number, onMessage?: MessageLog) => {
     restoreLogs(tools.logFolder, []);
     const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
@@ -216,8 +221,9 @@ async function runSeeds(
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
     const startedMs = performance.now();
-    const whole = await run(seed, watcher.onMessage);
+    const recorded = await run(seed, watcher.onMessage);
     const runMs = performance.now() - startedMs;
+    const whole = await withCheckedOutages(recorded, timed, runAside);
     const original: VariantRun = { result: whole, judged: judgeRun(whole, demands) };
     const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
     const isRepeatable = realTime === null && !isCutShort;

@@ -31,7 +31,8 @@ export function modelCallOf({ client, request, answer, outcome, invokedAtUs, com
     outcome,
     start: invokedAtUs,
     end: completedAtUs,
-    error: outcome === "ok" ? undefined : isHttpRequest(request) ? httpErrorOf(answer) : errorOf(answer, outcome),
+    error:
+      outcome === "ok" ? undefined : isHttpRequest(request) ? httpErrorOf(answer, outcome) : errorOf(answer, outcome),
   };
 }
 
@@ -40,8 +41,8 @@ function errorOf(answer: Body | null, outcome: Call["outcome"]): string {
   return `error ${answer["code"] ?? 0} ${answer["text"] ?? ""}`.trimEnd();
 }
 
-function httpErrorOf(answer: Body | null): string {
-  if (answer === null) return "no response in time";
+function httpErrorOf(answer: Body | null, outcome: Call["outcome"]): string {
+  if (answer === null) return outcome === "fail" ? "no response, and no effect" : "no response in time";
   return isHttpResponse(answer) ? `status ${answer.status}` : String(answer["text"]);
 }
 

@@ -35,7 +35,7 @@ const onlyWrites = '({ type: "put", key: index })';
 describe("each kind of request must work again", () => {
   const model = (exported = "", type = 'random.pick(["put", "look"])') => `
     export default { initial: null, step: (state) => ({ state }) };
-    export const generate = (random, { index }) => ({ type: ${type}, key: index });
+    export const generate = (random, { index, client }) => ({ type: ${type}, key: index });
     ${exported}`;
 
   /** `refusal` is an expression for an error code, or for nothing. */
@@ -89,10 +89,32 @@ describe("each kind of request must work again", () => {
     expect([verdict, recovery.verdict]).toEqual(["valid", "valid"]);
   });
 
+  test("a kind that fails at the only node to which it is sent gives no verdict", async () => {
+    const program = service('type === "put" && (node.id !== "n0" || hasRestarted) && 11');
+    const ofOneClient = model("", 'client === 0 ? "put" : "look"');
+    const { recovery } = await tryService(ofOneClient, program, crash("n0"));
+    expect(recovery).toMatchObject({
+      verdict: "unknown",
+      reason: expect.stringContaining("No client sends such requests to n1 and n2"),
+    });
+    const line = "test --json --model model.mjs --node-count 3 --concurrency 1 --nemesis crash --runs 3 node.mjs";
+    write("model.mjs", model());
+    expect(JSON.parse((await run(line)).out).verdict).toBe("unknown");
+  });
+
+  test("an error that the same load causes without faults gives no verdict", async () => {
+    const { recovery } = await tryService(model(), service('type === "put" && key > 60 && 11'), crash("n0", "1s"), 1);
+    expect(recovery).toMatchObject({
+      verdict: "unknown",
+      reason: expect.stringContaining("also fail without a fault"),
+    });
+  });
+
   test("but not a kind that the generator no longer makes", async () => {
     const withSetup = model("", 'index < 10 ? "setup" : "put"');
     const program = service('type === "setup" && node.nowMs > 2_000 && 13');
-    expect((await tryService(withSetup, program, crash("n0"))).verdict).toBe("valid");
+    const { verdict, recovery } = await tryService(withSetup, program, crash("n0"));
+    expect([verdict, recovery.reason]).toEqual(["valid", expect.stringContaining('"setup", so they were not tried')]);
   });
 
   test("a refusal that the data may explain gives no verdict", async () => {
@@ -178,6 +200,21 @@ describe("the final reads", () => {
     expect([verdict, evidence.finalReads.nodes]).toEqual(["valid", []]);
     const { recovery } = await tryService(storeModel(onlyWrites), sharded("key === 7"), crash("n0"));
     expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^No node answered .*key.*7/) });
+  });
+
+  test.each([
+    ["fails for a key that it lacks", "!keys.has(key)"],
+    ["fails since its restart", "hasRestarted"],
+  ])("find a replica that %s, although the others answer", async (_, fails) => {
+    const onPut = 'node.ids.forEach((to) => node.send(to, { type: "copy", keys: [key] }))';
+    const onGet = `if (${fails}) return { type: "error", code: 13 }`;
+    const program = replicas({ onStart: "const hasRestarted = node.nowMs > 0", onPut, onGet });
+    const { recovery } = await tryService(
+      storeModel(onlyWrites).replace("calls.map", "calls.filter((call) => call.outcome === 'ok').map"),
+      program,
+      crash("n1"),
+    );
+    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^3 nodes answered .* at n1/) });
   });
 
   test("give no verdict if no such read has ever worked", async () => {

@@ -59,12 +59,15 @@ export type ModelRecovery = {
   readonly isOverdue: boolean;
   readonly unanswered: UnansweredReads | null;
   readonly outages: readonly Outage[];
+  /** The kinds of which the generator has made no further request. */
+  readonly untried: readonly string[];
 };
 
-/** The final reads that no node has answered. */
+/** The final reads that too few nodes have answered. */
 export type UnansweredReads = {
   readonly count: number;
-  /** The last call at each node for one of them. */
+  /** For one of them: how many nodes had to answer it, and the last call of each that did not. */
+  readonly needed: number;
   readonly failures: readonly Call[];
   /** Whether any request of that one's kind has succeeded in this run. */
   readonly hasKindWorked: boolean;

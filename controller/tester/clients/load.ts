@@ -4,13 +4,15 @@ import type { Random } from "../../../device/random.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { plannedKinds } from "../plan/faults/nemesis.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
-import type { BoardConditions, Recovery } from "./ending.ts";
+import type { BoardConditions, FinalParts, Recovery } from "./ending.ts";
 import { FinalRequests } from "./final-requests.ts";
 import { ModelEnding } from "./recovery/model-ending.ts";
+import { sampleReads } from "./recovery/read-sample.ts";
 import { findHang, type Records } from "./unanswered.ts";
 
 /** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
@@ -20,6 +22,8 @@ const patienceLatencies = 10;
 const pollEveryUs = 10_000;
 /** After the final requests, the interval between checks whether a request still hangs. */
 const hangPollUs = 1_000_000;
+/** In real time, when a run tries some final reads. That is usually before its first fault. */
+const realReadSampleUs = 600_000;
 
 /** The parts of a run that its load uses. */
 export type LoadParts = {
@@ -60,6 +64,8 @@ export class Load {
   readonly successes = new Map<string, number>();
   /** Missing until the final requests have ended, and without any. */
   recovery: Recovery | undefined;
+  /** See `sampleReads`. */
+  readonly readSample: Call[] = [];
   readonly #settings: RunSettings;
   readonly #parts: LoadParts;
   readonly #nodes: readonly string[];
@@ -92,6 +98,7 @@ export class Load {
     this.#beganUs = this.#parts.world.nowUs;
     if (slots === undefined) this.#scheduleRandom(endUs);
     else for (const slot of slots) this.#scheduleSlot(slot, endUs);
+    this.#scheduleReadSample();
   }
 
   /** Waits for the open requests, and then sends the final ones. */
@@ -163,6 +170,20 @@ export class Load {
     });
   }
 
+  #scheduleReadSample(): void {
+    const { workload, isRealTime, readSampleUs } = this.#settings;
+    const isNeeded = isRealTime && workload.demands?.mustRecover === true && plannedKinds(this.#settings).length > 0;
+    const afterUs = isNeeded ? realReadSampleUs : readSampleUs;
+    if (afterUs === undefined) return;
+    this.#parts.world.queue.at(this.#beganUs + afterUs, () => {
+      if (this.#phase === "working") sampleReads(this.#nodes, this.#finalParts(), (call) => this.readSample.push(call));
+    });
+  }
+
+  #finalParts(): FinalParts & LoadParts & { readonly calls: Call[] } {
+    return { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+  }
+
   #scheduleSlot({ at, client, draw }: Slot, endUs: number): void {
     const atUs = this.#beganUs + parseDurationUs(at);
     if (atUs >= endUs) return;
@@ -210,7 +231,7 @@ export class Load {
 
   #askFinally(): void {
     const { requests, records } = this.#parts;
-    const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    const parts = this.#finalParts();
     const [{ demands }, decisions, hasServed] = [this.#settings.workload, requests.ending, this.successes.size > 0];
     const end = (calls: readonly Call[], recovery?: Recovery): void => {
       if (this.#phase === "stopped") return;
@@ -220,10 +241,10 @@ export class Load {
     };
     if (demands === undefined || decisions === undefined)
       new FinalRequests(this.#settings, parts, end).begin(hasServed);
-    else if (!hasServed) end([]);
+    else if (!hasServed || this.#settings.skipsEnding === true) end([]);
     else {
-      const { faults } = records();
-      new ModelEnding(this.#settings, { ...parts, demands, decisions, faults }, (recovery) =>
+      const found = { faults: records().faults, readSample: this.readSample };
+      new ModelEnding(this.#settings, { ...parts, demands, decisions, ...found }, (recovery) =>
         end([], recovery),
       ).begin();
     }

@@ -38,6 +38,9 @@ export type RunSettings = {
   readonly tried?: Tried | undefined;
   /** For a model file in virtual time: what a run without faults has served. */
   readonly baseline?: readonly ServedKind[] | undefined;
+  /** For such a run: when it tries some final reads, counted from the clients' start. It sends none at its end. */
+  readonly readSampleUs?: number;
+  readonly skipsEnding?: true;
   /** Set for processes off boards: they get only the time since their start. */
   readonly lacksWallClock?: boolean;
   /** The faults from an experiment file. Their times count from when the clients start. */

@@ -1,49 +1,82 @@
 /**
- * A short run without faults, which shows at how many nodes each kind of request works. The runs of a test cannot show that
- * themselves, since a node may be stopped at its very first write.
+ * Runs without faults, which show what a model file's service does anyway. In real time there are none, since a service may
+ * keep their data outside, and the time before the first fault takes their place.
  */
 
-import { baselineOf } from "../clients/recovery/baseline.ts";
+import { groupBy } from "../../../device/lists.ts";
+import type { Call } from "../../check/workloads/calls.ts";
+import { baselineOf, byKind, readBaselineOf } from "../clients/recovery/baseline.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
 import type { RunSettings } from "../plan/settings.ts";
-import type { ServedKind, Workload } from "../plan/workloads/workload.ts";
+import type { ServedKind } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "./result.ts";
 
+type TestSettings = Omit<RunSettings, "seed">;
+type Execute = (settings: RunSettings) => Promise<RecordedRun>;
+
 /** Long enough for an election, and for some requests of each kind at each node. */
-const durationUs = 5_000_000;
-const requestsPerSecondAtNode = 10;
+const baseline = { durationUs: 5_000_000, readSampleUs: 4_000_000, requestsPerSecondAtNode: 10 } as const;
 /** Always the same, so that a run ends in the same way whichever seed its test began with. */
 const seed = 1;
+/** A node has stopped serving a kind if so many of its last requests have failed. */
+const failuresMin = 3;
 
-/** `undefined` if the runs with these settings need none. In real time, a run measures the time before its first fault instead. */
+/**
+ * At how many nodes each kind of request works. A run with faults cannot show that itself, since a node may be stopped at its
+ * very first write. `undefined` if these settings need no baseline.
+ */
 export async function measureBaseline(
-  settings: Omit<RunSettings, "seed">,
-  run: (settings: RunSettings) => Promise<RecordedRun>,
+  settings: TestSettings,
+  run: Execute,
 ): Promise<readonly ServedKind[] | undefined> {
-  const { workload, bench, isRealTime, baseline } = settings;
+  const { workload, bench, isRealTime } = settings;
   const hasFaults = plannedKinds({ ...settings, seed }).length > 0;
   const isNeeded = workload.demands?.mustRecover === true && !isRealTime && hasFaults;
-  if (baseline !== undefined || !isNeeded) return baseline;
-  const { calls } = await run({
-    ...settings,
-    seed,
-    workload: withoutEnding(workload),
+  if (settings.baseline !== undefined || !isNeeded) return settings.baseline;
+  const { durationUs, readSampleUs, requestsPerSecondAtNode } = baseline;
+  const requestsPerSecond = Math.min(settings.requestsPerSecond, requestsPerSecondAtNode * bench.boards.length);
+  const { calls, readSample = [] } = await run({
+    ...withoutFaults(settings),
     durationUs,
-    requestsPerSecond: Math.min(settings.requestsPerSecond, requestsPerSecondAtNode * bench.boards.length),
-    faults: [],
-    hasAllFaults: false,
-    scheduled: [],
-    recorded: undefined,
+    readSampleUs,
+    requestsPerSecond,
   });
-  return baselineOf(calls);
+  return [...baselineOf(calls), ...readBaselineOf(readSample)];
 }
 
-function withoutEnding({ mayWait: _, ...workload }: Workload): Workload {
-  return {
-    ...workload,
-    start: (random, settings) => {
-      const { next, completed = () => undefined } = workload.start(random, settings);
-      return { next, completed, final: () => null };
-    },
-  };
+/**
+ * The result in which an outage proves nothing if the same load causes it without any fault, as when a stock has run out.
+ * That run is a little longer, since the probes have added to the load.
+ */
+export async function withCheckedOutages(
+  result: RecordedRun,
+  settings: TestSettings,
+  run: Execute,
+): Promise<RecordedRun> {
+  const { recovery, nodes } = result;
+  if (recovery?.ofModel === undefined || recovery.ofModel.outages.length === 0 || settings.isRealTime) return result;
+  const { calls } = await run({ ...withoutFaults(settings), durationUs: Math.round(1.25 * settings.durationUs) });
+  const kinds = byKind(calls);
+  const outages = recovery.ofModel.outages.map((outage) => {
+    const atNodes = [...groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];
+    const isUsual =
+      atNodes.some(hasStoppedServing) && nodes.length - atNodes.filter(endsInFailures).length < outage.nodes;
+    return isUsual ? { ...outage, steadyNodes: 0 } : outage;
+  });
+  return { ...result, recovery: { ...recovery, ofModel: { ...recovery.ofModel, outages } } };
+}
+
+function hasStoppedServing(calls: readonly Call[]): boolean {
+  return endsInFailures(calls) && calls.some(({ outcome }) => outcome === "ok");
+}
+
+function endsInFailures(calls: readonly Call[]): boolean {
+  return calls.slice(-failuresMin).every(({ outcome }) => outcome !== "ok");
+}
+
+/** Without `mayWait`, a run waits for no late answers. */
+function withoutFaults(settings: TestSettings): RunSettings {
+  const { mayWait: _, ...workload } = settings.workload;
+  const calm = { faults: [], hasAllFaults: false, scheduled: [], recorded: undefined };
+  return { ...settings, ...calm, seed, workload, skipsEnding: true };
 }

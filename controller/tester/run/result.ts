@@ -45,6 +45,8 @@ export type RecordedRun = {
   readonly remarks?: readonly string[];
   /** Missing if there were no final requests. */
   readonly recovery?: Recovery | undefined;
+  /** The final reads that were tried before the first fault. Missing on boards. */
+  readonly readSample?: readonly Call[];
   /** Only boards record the times of these lines. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;

@@ -222,6 +222,7 @@ export class Run {
       diskStops: disks.stops,
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
+      readSample: load.readSample,
       failure: failure?.toProgramFailure() ?? null,
       interrupted: false,
       lagUs: 0,

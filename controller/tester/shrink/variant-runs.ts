@@ -10,7 +10,6 @@ import type { RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
-import { recoveryPromise } from "../verdict/recovery.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { kindOfFailure, Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
@@ -34,10 +33,7 @@ const shortWaitMs = 10_000;
 
 /** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
 export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
-  const wrong = original.judged.promises.find(({ verdict }) => verdict === "invalid");
-  // A node that does not recover may hang without any fault too, which is the simpler failure.
-  const hang = wrong === undefined || wrong.name === recoveryPromise ? await confirmHang(original, parts) : null;
-  const failed = hang ?? (wrong === undefined ? null : original);
+  const failed = original.judged.verdict === "invalid" ? original : await confirmHang(original, parts);
   if (failed === null) return original;
   if (failed.result.interrupted) return failed;
   return (await shrinkWithShortWaits(failed, parts)) ?? shrink(failed, parts);

@@ -11,12 +11,14 @@ import { refusedAnswer, resetAnswer } from "../clients/http/exchange.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
 
-/** The name of the promise that the nodes recover. */
-export const recoveryPromise = "recovery";
+const name = "recovery";
 
 /** Programs give the error codes from this one on their own meanings. */
 const ownCodesMin = 1_000;
+const insufficientStorage = 507;
 
+const dataDoubt =
+  "The node may be well, and the data the reason. If a refusal is the right answer, let the model judge it.";
 const longerAdvice = "If the service needs longer, export recoveryMs from the model file.";
 
 /** @param isDemanded Whether the user has demanded any availability. */
@@ -48,19 +50,25 @@ function judgeFinalReads(
     `${listed(lacking)} did not answer the final requests, although they were repeated for ${Math.round((toUs - fromUs) / 1_000_000)} s ` +
     "without any fault. So the run cannot show that the data is still there. Does a node hang, or fail to recover?" +
     (hasNetwork === true ? " The error code 0 is no answer, nor is a refusal where all nodes served before." : "");
-  return [isDemanded ? broken(recoveryPromise, reason, []) : undecided(reason)];
+  return [isDemanded ? broken(name, reason, []) : undecided(reason)];
 }
 
 function judgeByRules(found: ModelRecovery, result: RecordedRun, isDemanded: boolean): Judged[] {
-  const { unanswered, outages, servedUs, agreedUs } = found;
+  const { unanswered, outages, untried, servedUs, agreedUs } = found;
   if (unanswered !== null) return [judgeUnanswered(unanswered, found, result, isDemanded)];
   const outage = outages.find((each) => isProven(each, result)) ?? outages[0];
   if (outage !== undefined) return [judgeOutage(outage, found, result)];
   const times = [
-    ...(servedUs === null ? [] : [`Each kind of request worked again within ${seconds(servedUs)} of the last fault.`]),
+    ...(servedUs === null ? [] : [servedText(servedUs, untried)]),
     ...(agreedUs === null ? [] : [`The final reads were right within ${seconds(agreedUs)}.`]),
   ];
-  return times.length === 0 || found.isOverdue ? [] : [kept(recoveryPromise, times.join(" "))];
+  return times.length === 0 || found.isOverdue ? [] : [kept(name, times.join(" "))];
+}
+
+function servedText(servedUs: number, untried: readonly string[]): string {
+  const worked = `kind of request worked again within ${seconds(servedUs)} of the last fault.`;
+  if (untried.length === 0) return `Each ${worked}`;
+  return `The generator no longer makes some requests, such as "${untried[0]}", so they were not tried again. Each other ${worked}`;
 }
 
 function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun): Judged {
@@ -70,11 +78,15 @@ function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun):
     `"${kind}" worked at ${count(nodes, "node")} before, but ${now} in the ${limitText(found)} after the last fault: ` +
     `${failuresText(failures)}.`;
   const ways = `${longerAdvice} If it need not recover by itself, export mustRecover = false.`;
-  if (isProven(outage, result)) return broken(recoveryPromise, `${facts} ${ways}`, failures);
-  const doubt = failures.every(isUnavailable)
-    ? "Such requests have also failed without a fault, or were too rare before the first, so this may be chance."
-    : "The node may be well, and the data the reason. If a refusal is the right answer, let the model judge it.";
-  return undecided(`${facts} ${doubt} ${ways}`);
+  if (isProven(outage, result)) return broken(name, `${facts} ${ways}`, failures);
+  return undecided(`${facts} ${doubtAbout(outage, result)} ${ways}`);
+}
+
+function doubtAbout({ failures, serving }: Outage, { nodes }: RecordedRun): string {
+  const unasked = nodes.filter((node) => !serving.includes(node) && failures.every((call) => call.node !== node));
+  if (!failures.every(isUnavailable)) return dataDoubt;
+  if (unasked.length > 0) return `No client sends such requests to ${listed(unasked)}, where it may work now.`;
+  return "Such requests also fail without a fault, or were too rare before the first, so the faults need not be the cause.";
 }
 
 /** Whether too many nodes are unavailable, even if those that also failed without a fault are left out. */
@@ -84,24 +96,31 @@ function isProven({ steadyNodes, failures }: Outage, { nodes }: RecordedRun): bo
 
 /** The read itself may be at fault, unless others of its kind have worked and a fault has happened. */
 function judgeUnanswered(
-  { count: missing, failures, hasKindWorked }: UnansweredReads,
+  { count: missing, needed, failures, hasKindWorked }: UnansweredReads,
   found: ModelRecovery,
-  { faults }: RecordedRun,
+  { faults, nodes }: RecordedRun,
   isDemanded: boolean,
 ): Judged {
   const request = failures[0]?.request ?? {};
   const others = missing > 1 ? ` and ${count(missing - 1, "other")}` : "";
-  const reason =
-    `No node answered the final read “${bodyText(request, 60)}”${others} within ${limitText(found)}: ${failuresText(failures)}. ` +
-    `Does a node hang, or fail to recover? ${longerAdvice}`;
-  const isBroken = found.demands.mustRecover && faults.length > 0 && hasKindWorked && failures.every(isUnavailable);
-  return isDemanded || isBroken ? broken(recoveryPromise, reason, failures) : undecided(reason);
+  const read = `the final read “${bodyText(request, 60)}”${others}`;
+  const facts =
+    needed === 1
+      ? `No node answered ${read}`
+      : `${needed} nodes answered such reads before the faults, but fewer answered ${read}`;
+  const advice = failures.some(isUnavailable)
+    ? `Does a node hang, fail to recover, or lack the data? ${longerAdvice}`
+    : dataDoubt;
+  const reason = `${facts} within ${limitText(found)}: ${failuresText(failures)}. ${advice}`;
+  const isShort = nodes.length - failures.filter(isUnavailable).length < needed;
+  const isBroken = found.demands.mustRecover && faults.length > 0 && hasKindWorked && isShort;
+  return isDemanded || isBroken ? broken(name, reason, failures) : undecided(reason);
 }
 
 /** Whether a call failed because its node could not serve it. Other refusals, such as 409, may concern the data. */
 function isUnavailable({ request, answer, outcome }: Call): boolean {
   if (answer === null) return true;
-  if (isHttpResponse(answer)) return answer.status >= 500;
+  if (isHttpResponse(answer)) return answer.status >= 500 && answer.status !== insufficientStorage;
   // Any other error is about a response that the client could not read.
   if (isHttpRequest(request)) return [refusedAnswer, resetAnswer].some(({ text }) => text === answer["text"]);
   const code: unknown = answer["code"] ?? errorCodes.timeout;
@@ -125,5 +144,5 @@ function limitText({ demands }: ModelRecovery): string {
 }
 
 function undecided(reason: string): Judged {
-  return { name: recoveryPromise, verdict: "unknown", reason, calls: [] };
+  return { name, verdict: "unknown", reason, calls: [] };
 }

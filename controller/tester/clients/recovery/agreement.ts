@@ -45,7 +45,7 @@ export class Agreement {
   readonly #firm: Call[] = [];
   /** By read and node: the other answers, of which only the latest counts. */
   readonly #latest = new Map<Body, Map<string, Call>>();
-  /** By read and node: the last call that failed. */
+  /** By read and node: the last call, if it failed. */
   readonly #failures = new Map<Body, Map<string, Call>>();
 
   /** @param wait Runs since the last fault or write. */
@@ -85,7 +85,8 @@ export class Agreement {
 
   #read(reads: readonly Body[], then: () => void): void {
     new ReadRound(reads, this.#parts, this.#wait, (read, call) => this.#take(read, call)).send((missing) => {
-      const [read] = missing.filter((each) => this.#failures.has(each));
+      const failuresOf = (read: Body): number => this.#failures.get(read)?.size ?? 0;
+      const [read] = missing.toSorted((one, other) => failuresOf(other) - failuresOf(one));
       if (read === undefined) then();
       else this.#onEnd({ end: "unanswered", calls: this.#firm, unanswered: this.#describe(read, missing.length) });
     });
@@ -93,9 +94,10 @@ export class Agreement {
 
   #describe(read: Body, count: number): UnansweredReads {
     const [kind = ""] = kindsOf(read);
+    const needed = this.#parts.neededFor(read);
     const ofKind = byKind([...this.#parts.history, ...this.#calls()]).get(kind) ?? [];
     const failures = [...(this.#failures.get(read)?.values() ?? [])];
-    return { count, failures, hasKindWorked: ofKind.some(({ outcome }) => outcome === "ok") };
+    return { count, needed, failures, hasKindWorked: needed > 1 || ofKind.some(({ outcome }) => outcome === "ok") };
   }
 
   #take(read: Body, call: Call): void {
@@ -103,6 +105,7 @@ export class Agreement {
     if (outcome === "ok" && this.#generated.has(placeOf(call))) this.#firm.push(call);
     else if (outcome === "ok") byNode(this.#latest, read).set(node, call);
     else byNode(this.#failures, read).set(node, call);
+    if (outcome === "ok") this.#failures.get(read)?.delete(node);
     // A node that has handed its keys over refuses them. An error, however, does not take back an old answer.
     if (outcome === "fail") this.#latest.get(read)?.delete(node);
   }

@@ -29,6 +29,11 @@ export function baselineOf(calls: readonly Call[]): readonly ServedKind[] {
   });
 }
 
+/** The same for a sample of the final reads. */
+export function readBaselineOf(sample: readonly Call[]): readonly ServedKind[] {
+  return baselineOf(sample).map((served) => ({ ...served, isFinal: true }));
+}
+
 /** The greatest numbers that any of these baselines has for each kind. */
 export function mergeBaselines(...baselines: readonly (readonly ServedKind[])[]): readonly ServedKind[] {
   return Array.from(

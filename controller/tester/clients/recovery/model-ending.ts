@@ -14,9 +14,9 @@ import type { RunSettings } from "../../plan/settings.ts";
 import { type EndDecisions, type EndDemands, type ServedKind, settleUs } from "../../plan/workloads/workload.ts";
 import type { FinalParts, ModelRecovery, Recovery } from "../ending.ts";
 import { Agreement, type AgreementResult } from "./agreement.ts";
-import { baselineOf, kindsOf, mergeBaselines } from "./baseline.ts";
+import { baselineOf, kindsOf, mergeBaselines, readBaselineOf } from "./baseline.ts";
 import { FinalClient } from "./final-client.ts";
-import { Probes } from "./probes.ts";
+import { type ProbeParts, Probes } from "./probes.ts";
 import { Wait } from "./wait.ts";
 
 /** What it uses beside the parts of any final requests. */
@@ -26,6 +26,7 @@ export type EndingParts = Omit<FinalParts, "calls"> & {
   readonly demands: EndDemands;
   readonly decisions: EndDecisions;
   readonly faults: readonly NodeFault[];
+  readonly readSample: readonly Call[];
   readonly random: Random;
 };
 
@@ -66,6 +67,7 @@ export class ModelEnding {
       isOverdue: false,
       unanswered: null,
       outages: [],
+      untried: [],
     };
   }
 
@@ -97,6 +99,7 @@ export class ModelEnding {
       history,
       generated: this.#generated,
       findDoubts: decisions.findDoubts,
+      neededFor: this.#readDemands(),
     };
     new Agreement(parts, wait, (result) => {
       const { agreedUs, answers } = this.#found;
@@ -128,14 +131,13 @@ export class ModelEnding {
     };
     const parts = {
       senders: this.#senders(),
-      nodeCount: this.#nodes.length,
       wait,
       random,
       next: decisions.nextProbe,
       onCall,
     };
-    new Probes(this.#kindsToProbe(), parts).send((outages) => {
-      this.#found = { ...this.#found, outages, servedUs: outages.length === 0 ? this.#wait.waitedUs : null };
+    new Probes(this.#kindsToProbe(), parts).send(({ outages, untried }) => {
+      this.#found = { ...this.#found, outages, untried, servedUs: outages.length === 0 ? this.#wait.waitedUs : null };
       const served = probes.filter(({ outcome }) => outcome === "ok");
       const isLate = served.some(({ node }) => unread.includes(node));
       const changes = probes.flatMap(({ request, outcome }) => (outcome === "fail" ? [] : request));
@@ -145,28 +147,54 @@ export class ModelEnding {
     });
   }
 
-  /** A node with damaged files may refuse everything, and one without clients has never been asked. */
-  #senders() {
-    const { boards } = this.#parts;
+  /** A node with damaged files may refuse everything. One without clients gets no probe, since the model may rely on that. */
+  #senders(): ProbeParts["senders"] {
+    const { length } = this.#nodes;
     const clients = Array.from({ length: this.#settings.clientCount }, (_, index) => index);
     return this.#nodes.map((node, at) => ({
       client: new FinalClient(node, this.#parts, this.#limitUs),
-      indexes: boards?.isDamaged(node) === true ? [] : clients.filter((index) => index % this.#nodes.length === at),
+      indexes: this.#isDamaged(node) ? [] : clients.filter((index) => index % length === at),
     }));
   }
 
   /** A kind that has first worked after a fault must work at some node. A request that may wait for ever need not work. */
   #kindsToProbe(): readonly ServedKind[] {
     const { workload, baseline = [] } = this.#settings;
-    const firstUs = Math.min(...this.#parts.faults.map(({ fromUs }) => fromUs));
-    const early = this.#generated.filter(
-      ({ completedAtUs, gaveUpAtUs }) => (completedAtUs ?? gaveUpAtUs ?? 0) < firstUs,
-    );
+    const measured = baseline.filter(({ isFinal }) => isFinal !== true);
     const ever = baselineOf(this.#generated).map(({ kind }) => ({ kind, nodes: 1, steadyNodes: 0 }));
     const waiting = new Set(
       this.#generated.flatMap(({ request }) => (workload.mayWait?.(request) ? kindsOf(request) : [])),
     );
-    return mergeBaselines(baseline, baselineOf(early), ever).filter(({ kind }) => !waiting.has(kind));
+    return mergeBaselines(measured, baselineOf(this.#beforeFaults(this.#generated)), ever)
+      .filter(({ kind }) => !waiting.has(kind))
+      .map((served) => ({ ...served, nodes: Math.min(served.nodes, this.#intactCount) }));
+  }
+
+  /** After faults, a read needs an answer from as many nodes as have answered all of its kind before, and at least from one. */
+  #readDemands(): (read: Body) => number {
+    const { faults, demands, readSample } = this.#parts;
+    const measured = (this.#settings.baseline ?? []).filter(({ isFinal }) => isFinal === true);
+    const served =
+      faults.length > 0 && demands.mustRecover ? [...measured, ...readBaselineOf(this.#beforeFaults(readSample))] : [];
+    const steady = new Map(served.map(({ kind, steadyNodes }) => [kind, Math.min(steadyNodes, this.#intactCount)]));
+    return (read) => {
+      // The widest kind is only the method, which shows nothing about another route.
+      const kind = kindsOf(read).find((each, at, all) => steady.has(each) && (at === 0 || at < all.length - 1));
+      return Math.max(1, steady.get(kind ?? "") ?? 0);
+    };
+  }
+
+  #beforeFaults(calls: readonly Call[]): readonly Call[] {
+    const firstUs = Math.min(...this.#parts.faults.map(({ fromUs }) => fromUs));
+    return calls.filter(({ completedAtUs, gaveUpAtUs }) => (completedAtUs ?? gaveUpAtUs ?? 0) < firstUs);
+  }
+
+  get #intactCount(): number {
+    return this.#nodes.filter((node) => !this.#isDamaged(node)).length;
+  }
+
+  #isDamaged(node: string): boolean {
+    return this.#parts.boards?.isDamaged(node) === true;
   }
 
   #end(): void {

@@ -4,16 +4,15 @@ import type { Body } from "../../../../device/node/message.ts";
 import type { Random } from "../../../../device/random.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { ServedKind } from "../../plan/workloads/workload.ts";
-import type { Outage } from "../ending.ts";
+import type { ModelRecovery, Outage } from "../ending.ts";
 import { kindsOf } from "./baseline.ts";
 import type { FinalClient } from "./final-client.ts";
 import type { Wait } from "./wait.ts";
 
 /** What the probes use. */
 export type ProbeParts = {
-  /** For each node that has clients: the one that sends its probes, and the numbers under which the generator knows the others. */
+  /** For each node: the client that sends its probes, and the numbers of the clients for which the generator makes them. */
   readonly senders: readonly { readonly client: FinalClient; readonly indexes: readonly number[] }[];
-  readonly nodeCount: number;
   readonly wait: Wait;
   readonly random: Random;
   /** See `EndDecisions.nextProbe`. */
@@ -50,14 +49,17 @@ export class Probes {
     this.#tallies = new Map(demands.map((demand) => [demand.kind, { demand, serving: new Set(), failing: new Map() }]));
   }
 
-  /** Calls `then` with the kinds that have not come back, when no node has anything left to show. */
-  send(then: (outages: readonly Outage[]) => void): void {
+  /** Calls `then` when no node has anything left to show. */
+  send(then: (result: Pick<ModelRecovery, "outages" | "untried">) => void): void {
     const { senders } = this.#parts;
     let open = senders.length;
     for (const sender of senders) {
       this.#probe(sender, () => {
         open -= 1;
-        if (open === 0) then([...this.#tallies.values()].flatMap((tally) => this.#outageOf(tally) ?? []));
+        if (open > 0) return;
+        const unmet = [...this.#tallies.values()].filter(({ serving, demand }) => serving.size < demand.nodes);
+        const untried = unmet.filter((tally) => outageOf(tally) === null).map(({ demand }) => demand.kind);
+        then({ outages: unmet.flatMap((tally) => outageOf(tally) ?? []), untried });
       });
     }
   }
@@ -99,13 +101,12 @@ export class Probes {
   #talliesOf(request: Body): readonly Tally[] {
     return kindsOf(request).flatMap((kind) => this.#tallies.get(kind) ?? []);
   }
+}
 
-  /** `null` if enough nodes may serve the kind. */
-  #outageOf(tally: Tally): Outage | null {
-    const failures = [...tally.failing].flatMap(([node, { last }]) => (hasGivenUp(tally, node) ? [last] : []));
-    if (this.#parts.nodeCount - failures.length >= tally.demand.nodes) return null;
-    return { ...tally.demand, serving: [...tally.serving], failures };
-  }
+/** `null` if no node has given up this kind. */
+function outageOf(tally: Tally): Outage | null {
+  const failures = [...tally.failing].flatMap(([node, { last }]) => (hasGivenUp(tally, node) ? [last] : []));
+  return failures.length === 0 ? null : { ...tally.demand, serving: [...tally.serving], failures };
 }
 
 /** Whether another request of this kind to this node could change the result. */

@@ -1,4 +1,4 @@
-/** Sends reads to every node, and repeats those that no node has answered. A follower or a shard may refuse some or all. */
+/** Sends reads to every node, and repeats those that too few have answered. A follower or a shard may refuse some or all. */
 
 import type { Body } from "../../../../device/node/message.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
@@ -14,6 +14,8 @@ export type RoundParts = WaitParts & {
   readonly gapUs: number;
   /** How long the nodes may go without answering a missing read. */
   readonly limitUs: number;
+  /** How many nodes must answer a read. */
+  neededFor(read: Body): number;
 };
 
 /** A node is left alone until the next pass if it has answered nothing for so many timeouts. */
@@ -26,8 +28,10 @@ const pauseUsMin = 200_000;
 export class ReadRound {
   readonly #parts: RoundParts;
   readonly #onCall: (read: Body, call: Call) => void;
-  /** The reads that no node has answered. One that has failed moves to the end, so that it does not block the others. */
+  /** The reads that lack an answer. One that has failed moves to the end, so that it does not block the others. */
   readonly #missing: Set<Body>;
+  /** By read, the nodes that have answered it. */
+  readonly #answering = new Map<Body, Set<string>>();
   /** It begins again with each answer to a missing read. */
   #wait: Wait;
 
@@ -39,7 +43,7 @@ export class ReadRound {
     this.#wait = wait;
   }
 
-  /** Calls `then` with the reads that no node has answered within the limit. */
+  /** Calls `then` with the reads that still lack an answer at the limit. */
   send(then: (missing: readonly Body[]) => void, isSample = false): void {
     const wait = this.#wait;
     const isLast = wait.isOver;
@@ -51,23 +55,24 @@ export class ReadRound {
       else this.#wait.pause(Math.max(pauseUsMin, this.#wait.waitedUs / 4), () => this.send(then, !hasProgress));
     };
     for (const reader of this.#parts.readers) {
-      this.#passAt(reader, reads, () => {
-        open -= 1;
-        if (open === 0) afterPass();
-      });
+      this.#passAt(
+        reader,
+        reads.filter((read) => this.#answering.get(read)?.has(reader.node) !== true),
+        () => {
+          open -= 1;
+          if (open === 0) afterPass();
+        },
+      );
     }
   }
 
   #passAt(reader: FinalClient, reads: readonly Body[], then: () => void): void {
-    const { world, patienceUs, gapUs, limitUs } = this.#parts;
+    const { world, patienceUs, gapUs } = this.#parts;
     let answeredUs = world.nowUs;
     const ask = (at: number, read: Body): void =>
       reader.ask(read, (call) => {
-        const wasMissing = this.#missing.delete(read);
         if (call.outcome === "ok") answeredUs = world.nowUs;
-        if (wasMissing && call.outcome === "ok") this.#wait = new Wait(this.#parts, limitUs);
-        else if (wasMissing) this.#missing.add(read);
-        this.#onCall(read, call);
+        this.#note(read, call);
         goOn(at + 1);
       });
     const goOn = (at: number): void => {
@@ -76,5 +81,15 @@ export class ReadRound {
       else world.queue.at(world.nowUs + gapUs, () => ask(at, read));
     };
     goOn(0);
+  }
+
+  #note(read: Body, call: Call): void {
+    const { limitUs, neededFor } = this.#parts;
+    const answering = this.#answering.get(read) ?? new Set<string>();
+    const wasMissing = this.#missing.delete(read);
+    if (call.outcome === "ok") this.#answering.set(read, answering.add(call.node));
+    if (wasMissing && call.outcome === "ok") this.#wait = new Wait(this.#parts, limitUs);
+    if (answering.size < neededFor(read)) this.#missing.add(read);
+    this.#onCall(read, call);
   }
 }

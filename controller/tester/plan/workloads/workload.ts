@@ -64,6 +64,8 @@ export type ServedKind = {
   readonly nodes: number;
   /** The same without the nodes at which it has also failed, as it does at a shard. */
   readonly steadyNodes: number;
+  /** Set if this is about the final reads, and not about the generator's requests. */
+  readonly isFinal?: true | undefined;
 };
 
 /** The expected content of each field of an answer. */
