@@ -1,6 +1,6 @@
 /**
- * Runs without faults, which show what a model file's service does anyway. In real time there are none, since a service may
- * keep their data outside, and the time before the first fault takes their place.
+ * Runs without faults, which show what a model file's service does anyway. In real time, a database could carry their
+ * data into the next run. So there the time before the first fault takes their place.
  */
 
 import { groupBy } from "../../../device/lists.ts";
