@@ -7,6 +7,7 @@ import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { predates, type RunSettings } from "../plan/settings.ts";
 import { settleUs } from "../plan/workloads/workload.ts";
 import type { FinalParts, Recovery } from "./ending.ts";
+import { sideBySide } from "./side-by-side.ts";
 
 /** One sequence of requests to each node. */
 type Round = {
@@ -117,13 +118,11 @@ export class FinalRequests {
 
   #run(round: Round, then: (outcome: Outcome) => void): void {
     const outcome: Outcome = { calls: [], answering: [], lacking: [], progressUs: this.#parts.world.nowUs };
-    let open = this.#nodes.length;
-    for (const node of this.#nodes) {
-      this.#askNode(node, round, outcome, () => {
-        open -= 1;
-        if (open === 0) then(outcome);
-      });
-    }
+    sideBySide(
+      this.#nodes,
+      (node, done) => this.#askNode(node, round, outcome, done),
+      () => then(outcome),
+    );
   }
 
   #askNode(node: string, { next, needs }: Round, outcome: Outcome, then: () => void): void {

@@ -9,6 +9,7 @@
 import type { Body } from "../../../../device/node/message.ts";
 import type { Random } from "../../../../device/random.ts";
 import { type Call, keyOf } from "../../../check/workloads/calls.ts";
+import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import type { RunSettings } from "../../plan/settings.ts";
 import { type EndDecisions, type EndDemands, type ServedKind, settleUs } from "../../plan/workloads/workload.ts";
@@ -186,7 +187,7 @@ export class ModelEnding {
 
   #beforeFaults(calls: readonly Call[]): readonly Call[] {
     const firstUs = Math.min(...this.#parts.faults.map(({ fromUs }) => fromUs));
-    return calls.filter(({ completedAtUs, gaveUpAtUs }) => (completedAtUs ?? gaveUpAtUs ?? 0) < firstUs);
+    return calls.filter((call) => endOfWait(call) < firstUs);
   }
 
   get #intactCount(): number {

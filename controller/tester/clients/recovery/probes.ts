@@ -5,6 +5,7 @@ import type { Random } from "../../../../device/random.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { ServedKind } from "../../plan/workloads/workload.ts";
 import type { ModelRecovery, Outage } from "../ending.ts";
+import { sideBySide } from "../side-by-side.ts";
 import { kindsOf } from "./baseline.ts";
 import type { FinalClient } from "./final-client.ts";
 import type { Wait } from "./wait.ts";
@@ -49,19 +50,14 @@ export class Probes {
     this.#tallies = new Map(demands.map((demand) => [demand.kind, { demand, serving: new Set(), failing: new Map() }]));
   }
 
-  /** Calls `then` when no node has anything left to show. */
+  /** Calls `then` when each kind works at enough nodes, or no further probe could change that. */
   send(then: (result: Pick<ModelRecovery, "outages" | "untried">) => void): void {
-    const { senders } = this.#parts;
-    let open = senders.length;
-    for (const sender of senders) {
-      this.#probe(sender, () => {
-        open -= 1;
-        if (open > 0) return;
-        const unmet = [...this.#tallies.values()].filter(({ serving, demand }) => serving.size < demand.nodes);
-        const untried = unmet.filter((tally) => outageOf(tally) === null).map(({ demand }) => demand.kind);
-        then({ outages: unmet.flatMap((tally) => outageOf(tally) ?? []), untried });
-      });
-    }
+    const end = (): void => {
+      const unmet = [...this.#tallies.values()].filter(({ serving, demand }) => serving.size < demand.nodes);
+      const untried = unmet.filter((tally) => outageOf(tally) === null).map(({ demand }) => demand.kind);
+      then({ outages: unmet.flatMap((tally) => outageOf(tally) ?? []), untried });
+    };
+    sideBySide(this.#parts.senders, (sender, done) => this.#probe(sender, done), end);
   }
 
   #probe({ client, indexes }: ProbeParts["senders"][number], then: () => void): void {

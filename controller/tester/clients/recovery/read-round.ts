@@ -2,6 +2,7 @@
 
 import type { Body } from "../../../../device/node/message.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
+import { sideBySide } from "../side-by-side.ts";
 import type { FinalClient } from "./final-client.ts";
 import { Wait, type WaitParts } from "./wait.ts";
 
@@ -48,22 +49,13 @@ export class ReadRound {
     const wait = this.#wait;
     const isLast = wait.isOver;
     const reads = [...this.#missing].slice(0, isSample && !isLast ? sampleSize : undefined);
-    let open = this.#parts.readers.length;
     const afterPass = (): void => {
       const hasProgress = this.#wait !== wait;
       if (this.#missing.size === 0 || (isLast && !hasProgress)) then([...this.#missing]);
       else this.#wait.pause(Math.max(pauseUsMin, this.#wait.waitedUs / 4), () => this.send(then, !hasProgress));
     };
-    for (const reader of this.#parts.readers) {
-      this.#passAt(
-        reader,
-        reads.filter((read) => this.#answering.get(read)?.has(reader.node) !== true),
-        () => {
-          open -= 1;
-          if (open === 0) afterPass();
-        },
-      );
-    }
+    const openAt = ({ node }: FinalClient) => reads.filter((read) => this.#answering.get(read)?.has(node) !== true);
+    sideBySide(this.#parts.readers, (reader, done) => this.#passAt(reader, openAt(reader), done), afterPass);
   }
 
   #passAt(reader: FinalClient, reads: readonly Body[], then: () => void): void {
