@@ -23,6 +23,7 @@ import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
+import { TimedLog } from "./node-logs.ts";
 import type { RecordedRun } from "./result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
@@ -46,6 +47,8 @@ export type RunTools = {
   readonly watcher: RunWatcher;
   /** Called with each line of standard error. */
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  /** See `HostTools.awaitsLog`. */
+  readonly awaitsLog?: boolean | undefined;
   readonly transcript?: Transcript | undefined;
   readonly openJournal?: () => JournalWriter | undefined;
 };
@@ -64,16 +67,21 @@ export async function executeRun(
     plannedKinds(settings).some((kind) => hasTrait(kind, "stops")),
   );
   const ledgers = new TimestampLedgers(tools.cleanup);
-  const record = (guard: Guard | null) =>
-    recordRun(
-      new RunDriver(
-        { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
-        startHostOf(program, settings, data, ledgers, tools),
-        tools.watcher,
-        guard,
-        data,
-      ),
+  const log = new TimedLog();
+  const record = (guard: Guard | null) => {
+    const onErrorLine = (node: string, line: string): void => {
+      log.add(node, driver.run.world.nowUs, line);
+      tools.onErrorLine?.(node, line);
+    };
+    const driver: RunDriver = new RunDriver(
+      { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
+      startHostOf(program, settings, data, ledgers, { ...tools, onErrorLine }),
+      tools.watcher,
+      guard,
+      data,
     );
+    return recordRun(driver);
+  };
   if (program.kind === "module") return withGuard(record);
   const result = await record(null)
     .finally(() => ledgers.remove())
@@ -87,6 +95,7 @@ export async function executeRun(
   return {
     ...result,
     writtenFiles: written,
+    logLines: log.lines,
     bypasses: [...(result.bypasses ?? []), ...bypasses],
     ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
   };
@@ -118,7 +127,7 @@ function startHostOf(
   settings: RunSettings,
   data: DataDirectories,
   ledgers: TimestampLedgers,
-  { cleanup, logFolder, onErrorLine, transcript }: RunTools,
+  { cleanup, logFolder, onErrorLine, transcript, awaitsLog = transcript !== undefined }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
@@ -139,7 +148,7 @@ function startHostOf(
     const log = new LogFile(join(logFolder, `${start.id}.log`));
     const onSave = (state: string) => savedByNode.set(start.id, state);
     const onOpenFiles = (files: readonly OpenFile[]) => data.noteOpenFiles(start.id, files);
-    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, hasFaults, onOpenFiles };
+    const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, awaitsLog, hasFaults, onOpenFiles };
     return new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),

@@ -1,7 +1,9 @@
-/** The nodes' log files. Each run replaces those of the one before. */
+/** The nodes' logs: as files, which each run replaces, and as lines with their times. */
 
 import { readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { shortened } from "../../base/words.ts";
+import type { LogLine } from "./result.ts";
 
 /** The logs of one run. */
 export type NodeLogs = readonly (readonly [path: string, content: Buffer])[];
@@ -15,6 +17,22 @@ export function readLogs(folder: string): NodeLogs {
 export function restoreLogs(folder: string, logs: NodeLogs): void {
   for (const path of logsIn(folder)) rmSync(path);
   for (const [path, content] of logs) writeFileSync(path, content);
+}
+
+const timed = { linesMax: 20_000, lengthMax: 1_000 } as const;
+
+/** The latest lines of a run's logs. */
+export class TimedLog {
+  readonly #lines: LogLine[] = [];
+
+  add(node: string, atUs: number, line: string): void {
+    const length = this.#lines.push({ node, atUs, line: shortened(line, timed.lengthMax) });
+    if (length === 2 * timed.linesMax) this.#lines.splice(0, timed.linesMax);
+  }
+
+  get lines(): readonly LogLine[] {
+    return this.#lines.slice(-timed.linesMax);
+  }
 }
 
 function logsIn(folder: string): readonly string[] {

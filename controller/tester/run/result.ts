@@ -13,7 +13,7 @@ import type { Bypass } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
 import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
 
-/** A line that a node wrote to standard error. */
+/** A line of a node's log. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
 
 /** A finished run. All times are microseconds since its start. */
@@ -47,7 +47,7 @@ export type RecordedRun = {
   readonly recovery?: Recovery | undefined;
   /** The final reads that were tried before the first fault. Missing on boards. */
   readonly readSample?: readonly Call[];
-  /** Only boards record the times of these lines. */
+  /** What the nodes' processes have logged. Off boards, only the latest lines are kept. No part of the fingerprint. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;
   /** Why the bench could not complete the run or its records, or keep its nodes apart. */

@@ -111,7 +111,9 @@ async function runVariant(
   restoreLogs(logFolder, []);
   try {
     const settings = settingsOfVariant(parts.settings, variant);
-    const result = withUndeliveredFailed(await parts.runOne(settings, { cleanup, logFolder, watcher }));
+    const result = withUndeliveredFailed(
+      await parts.runOne(settings, { cleanup, logFolder, watcher, awaitsLog: true }),
+    );
     const workloadSettings = { ...settings.workloadSettings, checkMsMax };
     // Among few requests, even a correct program may miss a share of answers.
     const judged = judgeRun(result, { ...settings, workloadSettings, availability: null });

@@ -29,6 +29,8 @@ export type HostTools = {
   readonly nextMessageId: () => number;
   readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   readonly transcript?: Transcript | undefined;
+  /** Whether a turn ends only after its lines of the log were read. Otherwise a busy machine can move one to a later turn. */
+  readonly awaitsLog?: boolean;
   /** Called with each state that a node saves in real time, as the text that its next start must get as `saved`. */
   readonly onSave?: (state: string) => void;
   /** Called when a node reports whether its server leads. */
@@ -304,7 +306,7 @@ export class ProcessHost implements Host {
     this.#process.clearLimit();
     if (turn !== null) this.#tools.transcript?.turns.push({ outcome, isReady: turn.isReady === true });
     // Standard error is another pipe. One more poll reads this turn's lines from it, before the next turn can add any.
-    if (this.#tools.transcript !== undefined) setImmediate(() => setImmediate(() => this.#report(turn, outcome)));
+    if (this.#tools.awaitsLog === true) setImmediate(() => setImmediate(() => this.#report(turn, outcome)));
     else this.#report(turn, outcome);
   }
 
