@@ -35,7 +35,7 @@ packages_job=
 # Prints the Debian packages that the part $1 needs.
 packages_of() {
   case $1 in
-    static | quick | slow | demo | gate-simulating | gate-virtual-time | newest-node | plain-node | campaign | mutants) ;;
+    static | quick | slow | demo | gate-simulating | gate-virtual-time | newest-node | plain-node | campaign | mutants | services) ;;
     gate-* | recommended-node) echo "${gate_packages[@]}" ;;
     guests) echo "${gate_packages[@]}" "${further_packages[@]}" "${guest_packages[@]}" ;;
     windows) echo "${gate_packages[@]}" "${windows_packages[@]}" ;;

@@ -8,7 +8,7 @@ export CI=true
 gate=(static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone)
 rest=(
   alone clusters slow-boards guests windows waiting computing thorough recommended-node newest-node plain-node campaign mutants
-  tester
+  tester services
 )
 
 # Tests whose result can depend on the version of Node: those of modules that use its processes, sockets and files, and the test
@@ -96,6 +96,7 @@ run_part() {
     campaign) check with_node "$newest_node" npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
     mutants) check with_node "$newest_node" npm run fuzz:seeds ;;
     tester) check npm run servers:measure ;;
+    services) check with_node "$recommended_node" npm run services:measure ;;
     clusters) tests env ADRIFT_HANDS=all ADRIFT_RACK=all npm run test:system -- --project clusters ;;
     # In a container, /tmp is on an overlay, which the first boot refuses as a root file system.
     guests) tests env TMPDIR=/var/tmp npm run test:system -- --project guests ;;
