@@ -14,6 +14,7 @@ export type ProgressBar = {
 
 const barWidth = 24;
 const showEveryMs = 100;
+const lineEveryMs = 5_000;
 /** Shorter work shows no bar. */
 const patienceMs = 400;
 
@@ -36,6 +37,19 @@ export function createProgressBar(stream: Stream, what: string): ProgressBar {
       if (isShown) stream.write(terminal.clearLine);
       isShown = false;
     },
+  };
+}
+
+/** Progress for a stream that is no terminal, such as the log of a CI job: a line every few seconds. */
+export function createProgressLines(stream: Stream, what: string): ProgressBar {
+  let shownMs = performance.now();
+  return {
+    show(_part, text) {
+      if (performance.now() - shownMs < lineEveryMs) return;
+      shownMs = performance.now();
+      stream.write(`${printable(`${what}: ${text}`)}\n`);
+    },
+    clear: () => undefined,
   };
 }
 

@@ -9,7 +9,7 @@ import { consistencyModels } from "../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../check/workloads/orders.ts";
 import { recordedRequests } from "../experiment/file/schema.ts";
 import { workloadNames } from "../experiment/programs/workload-names.ts";
-import type { DrawnEntry } from "../tester/plan/faults/kinds.ts";
+import type { DrawnEntry, NodeFaultKind } from "../tester/plan/faults/kinds.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
 export const labels = [1, 4, 6, 7, 8, 9, 10] as const;
@@ -84,6 +84,17 @@ const variant = z.object({
   slots: recordedRequests.optional(),
 });
 
+/** The settings that a series has drawn for a run. */
+const draw = z.object({
+  durationUs: z.int().min(1),
+  requestsPerSecond: z.number().min(0),
+  clientCount: z.int().min(1),
+  faultIntervalUs: z.int().min(1),
+  faults: z.array(z.custom<NodeFaultKind>(isText)),
+  hasAllFaults: z.boolean(),
+  swarm: z.object({ fileStopsMax: amount }),
+});
+
 /** The content of `requests.json`. */
 export const requestScriptSchema = z.object({
   requests,
@@ -104,6 +115,7 @@ export const requestScriptSchema = z.object({
     .array(z.object({ kind: z.string(), nodes: amount, steadyNodes: amount, isFinal: z.literal(true).optional() }))
     .optional(),
   variant: variant.optional(),
+  draw: draw.optional(),
 });
 
 const board = z.string().regex(/^\w+$/);

@@ -3,7 +3,6 @@
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
@@ -15,19 +14,20 @@ import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { localAddresses } from "./programs/local-ports.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { measureBaseline, withCheckedOutages } from "./run/baseline-run.ts";
+import { measureBaseline } from "./run/baseline-run.ts";
 import type { RunWatcher } from "./run/driver.ts";
-import { executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
-import { readLogs, restoreLogs } from "./run/node-logs.ts";
+import { type ExecuteRun, executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
 import type { RecordedRun } from "./run/result.ts";
-import { type RunSize, sizeOf, type VariantRun } from "./shrink/variant.ts";
-import { smallestFailure } from "./shrink/variant-runs.ts";
+import type { SeriesWatcher } from "./seeds/dispatch.ts";
+import { comparison, isErratic, runAside, runSeed, type SeedParts, shrinkRun } from "./seeds/seed-run.ts";
+import { runSeries, type SeriesPlan } from "./seeds/series.ts";
+import type { RunSize } from "./shrink/variant.ts";
+import type { ShrinkParts } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
 import { measureRun } from "./verdict/costs.ts";
 import { judgeRun, type RunDemands } from "./verdict/judge.ts";
-import { withUndeliveredFailed } from "./verdict/undelivered.ts";
 
 /** What to run. */
 export type TestPlan = {
@@ -42,10 +42,9 @@ export type TestPlan = {
   readonly stage?: StagePlan | undefined;
   /** Whether a run in virtual time may be replaced by a smaller one that fails. Only for the requests of a model file. */
   readonly mayShrink?: boolean;
+  /** In virtual time, replaces the single run of `settings` with a series of short ones. */
+  readonly series?: SeriesPlan | undefined;
 };
-
-/** Executes one run. */
-export type ExecuteRun = (settings: RunSettings, tools: RunTools) => Promise<RecordedRun>;
 
 /** A program for the boards of a bench in real time. */
 export type ProgramOnBoards = {
@@ -65,22 +64,23 @@ export type NodeProgramGiven =
   | ProgramOnBoards;
 
 /** Follows the runs. */
-export type TestWatcher = RunWatcher & {
-  onRun(run: number, of: number): void;
-  /** Called when the runs begin again in real time. `why` is part of a sentence. */
-  onRealTime?(why: string): void;
-  /** See `VariantParts.onShrinking`. */
-  onShrinking?(share: number, smallest: RunSize): void;
-  /** Called with each seed's run except the last. */
-  readonly onPassed?: ((reported: ReportedRun) => void) | null;
-  onEnd?(finished: ReportedRun, logFolder: string): void;
-  /** Called when a run on boards begins, with its outcome in case this process is killed. */
-  openJournal?(unfinished: ReportedRun): JournalWriter | undefined;
-  /** Prints a text for the user while a run goes on. */
-  readonly write?: (text: string) => void;
-  readonly onMessage?: MessageLog | undefined;
-  readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
-};
+export type TestWatcher = RunWatcher &
+  SeriesWatcher & {
+    onRun(run: number, of: number): void;
+    /** Called when the runs begin again in real time. `why` is part of a sentence. */
+    onRealTime?(why: string): void;
+    /** See `ShrinkParts.onShrinking`. */
+    onShrinking?(share: number, smallest: RunSize): void;
+    /** Called with each seed's run except the last. */
+    readonly onPassed?: ((reported: ReportedRun) => void) | null;
+    onEnd?(finished: ReportedRun, logFolder: string): void;
+    /** Called when a run on boards begins, with its outcome in case this process is killed. */
+    openJournal?(unfinished: ReportedRun): JournalWriter | undefined;
+    /** Prints a text for the user while a run goes on. */
+    readonly write?: (text: string) => void;
+    readonly onMessage?: MessageLog | undefined;
+    readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  };
 
 /** Executes a plan, and returns its last run. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
 export async function executeTest(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedRun> {
@@ -107,8 +107,10 @@ const withoutTurns = {
 /** Uses virtual time if the program supports it. */
 async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: RunTools): Promise<ReportedRun> {
   const { program } = plan;
-  if (program.kind === "boards")
-    return program.use(watcher, (run) => runSeeds(plan, run, program.where, watcher, tools));
+  if (program.kind === "boards") {
+    const partsOf = (run: ExecuteRun) => ({ ...seedPartsOf(plan, run, watcher, tools), isInProcess: false });
+    return program.use(watcher, (run) => runSeeds(plan, partsOf(run), program.where, watcher));
+  }
   if (program.kind === "file") return runFile(plan, program, watcher, tools);
   const isServer = plan.settings.workload.http !== undefined;
   const command = { ...program.command, ...(isServer && { isServer, hasWallClock: true as const }) };
@@ -166,9 +168,14 @@ async function runHere(
   watcher: TestWatcher,
   tools: RunTools,
 ): Promise<ReportedRun> {
-  const { stage, demands } = plan;
-  if (stage === undefined)
-    return runSeeds(plan, (settings, given) => executeRun(settings, program, given), realTime, watcher, tools);
+  const { stage, series, demands, firstSeed } = plan;
+  const runOne: ExecuteRun = (settings, given) => executeRun(settings, program, given);
+  const parts = { ...seedPartsOf(plan, runOne, watcher, tools), isInProcess: program.kind === "module" };
+  if (series !== undefined && realTime === null) {
+    const settings = { ...plan.settings, isRealTime: false, onMessage: watcher.onMessage };
+    return runSeries(series, { ...parts, settings, program, firstSeed, watcher });
+  }
+  if (stage === undefined) return runSeeds(plan, parts, realTime, watcher);
   const { storedFormat } = plan.settings;
   const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
   const { result, judged, stageCase } = run;
@@ -176,89 +183,52 @@ async function runHere(
   return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
 }
 
+/** Shows only in the journal of a run on boards. */
 const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
 
-async function runSeeds(
-  { settings, demands, firstSeed, runs, mayShrink = false }: TestPlan,
+function seedPartsOf(
+  { demands, mayShrink = false }: TestPlan,
   runOne: ExecuteRun,
-  realTime: string | null,
   watcher: TestWatcher,
   tools: RunTools,
+) {
+  const onShrinking = (share: number, smallest: RunSize) => watcher.onShrinking?.(share, smallest);
+  return { runOne, tools, demands, mayShrink, onShrinking };
+}
+
+/** Runs one seed after the other, with the same settings. */
+async function runSeeds(
+  plan: TestPlan,
+  parts: SeedParts & Omit<ShrinkParts, "settings">,
+  realTime: string | null,
+  watcher: TestWatcher,
 ): Promise<ReportedRun> {
+  const { demands, firstSeed, runs } = plan;
   // A run in virtual time must follow from its seed alone.
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
-  const timed = { ...settings, isRealTime: realTime !== null };
-  const runAside = async (calm: RunSettings) => {
-    const logs = readLogs(tools.logFolder);
-    const quiet = { onProgress: () => undefined, isInterrupted: watcher.isInterrupted };
-    const result = await runOne(calm, { cleanup: tools.cleanup, logFolder: tools.logFolder, watcher: quiet });
-    restoreLogs(tools.logFolder, logs);
-    return result;
-  };
-  const baseline = await measureBaseline(timed, runAside);
-  const run = async (seed: number, onMessage?: MessageLog) => {
-    restoreLogs(tools.logFolder, []);
-    const unfinished = { ...withoutRecords(demands, seed, killed), realTime, runs: seed - firstSeed + 1 };
-    const openJournal = () => watcher.openJournal?.(unfinished);
-    const seeded = { ...settings, baseline, seed, isRealTime: realTime !== null, onMessage, tried };
-    return withUndeliveredFailed(await runOne(seeded, { ...tools, openJournal }));
-  };
-  const shrink = (original: VariantRun, seed: number, runMs: number) =>
-    smallestFailure(original, {
-      settings: { ...settings, baseline, seed, isRealTime: false },
-      tools,
-      runMs,
-      runOne,
-      onShrinking: (share, smallest) => watcher.onShrinking?.(share, smallest),
-    });
-  const repeat = async (seed: number) => {
-    const logs = readLogs(tools.logFolder);
-    const again = await run(seed);
-    restoreLogs(tools.logFolder, logs);
-    return again;
-  };
+  const timed = { ...plan.settings, isRealTime: realTime !== null };
+  const baseline = await measureBaseline(timed, (calm) => runAside(calm, parts));
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
-    const startedMs = performance.now();
-    const recorded = await run(seed, watcher.onMessage);
-    const runMs = performance.now() - startedMs;
-    const whole = await withCheckedOutages(recorded, timed, runAside);
-    const original: VariantRun = { result: whole, judged: judgeRun(whole, demands) };
-    const isCutShort = !isComplete(whole) || (whole.failure !== null && whole.isCostly === true);
-    const isRepeatable = realTime === null && !isCutShort;
-    // With threads, each run may differ or not, and none is wrong for that.
-    const { hasThreads = false } = whole;
-    const isChecked = hasThreads ? number === runs || original.judged.verdict !== "valid" : number === 1;
-    const compared = comparison(whole, isChecked && isRepeatable ? await repeat(seed) : null);
-    const isErratic = compared.difference !== null && !hasThreads;
-    const shrinks = mayShrink && isRepeatable && !isErratic && whole.beganAtUs !== null;
-    const { result, judged, variant } = shrinks ? await shrink(original, seed, runMs) : original;
-    const shrunk = variant && { variant, from: sizeOf(whole) };
-    const reported = { result, judged, seed, runs: number, realTime, ...compared, shrunk };
-    const measured = () => ({ ...reported, costs: measureRun(result, demands.workload) });
-    if (number === runs || judged.verdict !== "valid" || isErratic) return measured();
-    watcher.onPassed?.(measured());
-  }
-}
-
-function isComplete({ interrupted, benchFailure }: RecordedRun): boolean {
-  return !interrupted && benchFailure === undefined;
-}
-
-/** @param again `null` if the run was not repeated. */
-function comparison(run: RecordedRun, again: RecordedRun | null): Pick<ReportedRun, "difference" | "repeats"> {
-  if (again === null || !isComplete(again)) return { difference: null };
-  const repeats = run.fingerprint === again.fingerprint;
-  return { difference: repeats ? null : firstDifference(run, again), repeats };
-}
-
-function firstDifference(one: RecordedRun, other: RecordedRun): ReportedRun["difference"] {
-  for (let at = 0; ; at += 1) {
-    const [first = null, second = null] = [one.events[at], other.events[at]].map((event) =>
-      event === undefined ? null : stringifyExact(event),
+    const settings = { ...timed, baseline, seed, tried };
+    const openJournal = () =>
+      watcher.openJournal?.({ ...withoutRecords(demands, seed, killed), realTime, runs: number });
+    const first = await runSeed(
+      { ...settings, onMessage: watcher.onMessage },
+      { isFirst: number === 1, isLast: number === runs },
+      { ...parts, tools: { ...parts.tools, openJournal } },
     );
-    if (first !== second || first === null) return { first, second };
+    const run = await shrinkRun(first, { ...parts, settings });
+    const measured = (): ReportedRun => ({
+      ...run,
+      runs: number,
+      realTime,
+      costs: measureRun(run.result, demands.workload),
+      ...(plan.series !== undefined && { isOnlyRun: true }),
+    });
+    if (number === runs || run.judged.verdict !== "valid" || isErratic(run)) return measured();
+    watcher.onPassed?.(measured());
   }
 }
 

@@ -140,7 +140,8 @@ export const layers: Rules = {
   "controller/tester/report": inTester("plan", "world", "clients", "run", "verdict", "shrink"),
   "controller/tester/boards": inTester("plan", "programs", "world", "clients", "run"),
   "controller/tester/stages": inTester("plan", "programs", "world", "clients", "run", "verdict"),
-  "controller/tester": inTester("plan", "programs", "clients", "run", "verdict", "shrink", "report", "stages"),
+  "controller/tester/seeds": inTester("plan", "world", "clients", "run", "verdict", "shrink", "report"),
+  "controller/tester": inTester("plan", "programs", "clients", "run", "verdict", "shrink", "report", "seeds", "stages"),
 };
 
 /** The folders that the rules apply to. */

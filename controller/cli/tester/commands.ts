@@ -168,8 +168,9 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
   addJepsenOptions(command);
   const flags = command.options.flatMap(({ short, long }) => [short ?? [], long ?? []].flat());
   command.action((words: readonly string[], given: TestOptions) => {
-    const unset = Object.entries(defaultsOfAllFaults).filter(([name]) => command.getOptionValueSource(name) !== "cli");
+    const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
+    const unset = Object.entries(defaultsOfAllFaults).filter(([name]) => !isGiven(name));
     const options = given.nemesis.includes("all") ? { ...given, ...Object.fromEntries(unset) } : given;
-    return exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, flags)));
+    return exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, { flags, isGiven })));
   });
 }

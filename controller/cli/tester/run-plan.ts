@@ -5,7 +5,6 @@ import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
 import { painter } from "../../base/paint.ts";
-import { createProgressBar } from "../../base/progress.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import type { JunitFile } from "../../runs/junit-file.ts";
 import { testRunSuite } from "../../runs/junit-suites.ts";
@@ -18,9 +17,9 @@ import { testDocument } from "../../tester/report/document.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
 import { testText } from "../../tester/report/text.ts";
-import { sizeText } from "../../tester/shrink/variant.ts";
 import { executeTest, type TestPlan, type TestWatcher } from "../../tester/test.ts";
 import { statusOf } from "../status.ts";
+import { showProgress } from "./progress.ts";
 
 /** How a plan is shown and stored. */
 export type PlanOutput = Omit<TestInputs, "startedAt"> & {
@@ -43,11 +42,10 @@ export async function runPlan(
 ): Promise<ExitStatus> {
   const startedAt = new Date();
   const interruption = shell.noteInterruption();
-  const bar = createProgressBar(shell.err, inputs.name);
-  const progress = { run: 1, of: plan.runs };
+  const progress = showProgress(shell.err, inputs.name, plan);
   const onMessage: MessageLog = (step, { src, dest, body }, atUs) => {
     if (showsMessages?.[step] !== true) return;
-    bar.clear();
+    progress.clear();
     shell.err.write(
       `${(atUs / 1_000_000).toFixed(4).padStart(9)} s  ${step}  ${stringifyExact({ src, dest, body })}\n`,
     );
@@ -55,27 +53,15 @@ export async function runPlan(
   const addSuite =
     junit && ((testRun: ReportedRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
   const watcher: TestWatcher = {
+    ...progress,
     onPassed: addSuite,
     openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),
     onMessage,
     write: (text: string) => {
-      bar.clear();
+      progress.clear();
       shell.err.write(text);
     },
     onRealTime: (why) => watcher.write?.(`The test begins again in real time, because ${why}.\n`),
-    onRun: (run: number, of: number) => {
-      Object.assign(progress, { run, of });
-    },
-    onProgress: (doneUs: number, finishingUs = 0) => {
-      const run = `run ${progress.run} of ${progress.of}`;
-      const time =
-        finishingUs > 0
-          ? `waiting for recovery and final reads, ${Math.round(finishingUs / 1_000_000)} s`
-          : `${Math.round(doneUs / 1_000_000)} s`;
-      if (plan.stage !== undefined) bar.show(progress.run / progress.of, run);
-      else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
-    },
-    onShrinking: (share, smallest) => bar.show(share, `shrinking a failure: ${sizeText(smallest)}`),
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };
@@ -84,7 +70,7 @@ export async function runPlan(
     folder?.abandon();
     throw error;
   });
-  bar.clear();
+  progress.clear();
   const { options = inputs.options, command } = repetitionOf(finished.result, inputs.words, inputs.options) ?? {};
   const path = folder && storeTestRun(folder, finished, { ...inputs, options, startedAt }, shell);
   const repeat = command ?? (path && storeFaults(shell, path, finished, { ...inputs, settings: plan.settings }));

@@ -5,18 +5,22 @@ import { JunitFile } from "../../runs/junit-file.ts";
 import { findWorkload, workloadNameOf } from "../../runs/tester/find-workload.ts";
 import { nodeNamesOf } from "../../runs/tester/node-names.ts";
 import { getsNetwork, planFor, planOf } from "../../runs/tester/plan.ts";
+import { seriesPlanOf } from "../../runs/tester/series-plan.ts";
 import { nodesOf } from "../../runs/tester/settings.ts";
 import type { TestOptions } from "../../runs/tester/test-options.ts";
 import { findNodeBench } from "../../tester/plan/find-bench.ts";
 import { runPlan } from "./run-plan.ts";
 import { checkStrayOptions } from "./stray-options.ts";
 
-/** Tests the program in `words`, or in `--bin`, and stores the last run. @param flags The names of all options */
+/** What the parser knows beside the values. `flags` are the names of all options. */
+type CommandLine = { readonly flags: readonly string[]; isGiven(option: keyof TestOptions): boolean };
+
+/** Tests the program in `words`, or in `--bin`, and stores the last run. */
 export async function test(
   shell: Shell,
   words: readonly string[],
   given: TestOptions,
-  flags: readonly string[],
+  { flags, isGiven }: CommandLine,
 ): Promise<ExitStatus> {
   for (const warning of checkStrayOptions(words, flags)) shell.err.write(`${warning}\n`);
   const { testCount, junit: junitPath, network, ...others } = given;
@@ -34,9 +38,10 @@ export async function test(
   const name = workloadNameOf(options);
   const { json = false, logStderr: showsErrors = false } = options;
   const showsMessages = { send: options.logNetSend === true, recv: options.logNetRecv === true };
+  const series = seriesPlanOf({ options, folder: shell.folder, bench, nodes: found.nodes }, isGiven);
   return runPlan(
     shell,
-    { ...plan, mayShrink: options.model !== undefined },
+    { ...plan, mayShrink: options.model !== undefined, series },
     {
       name,
       workload: name,

@@ -22,6 +22,8 @@ type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; re
 export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedRun, test: Test): string | null {
   const { judged, result, realTime } = testRun;
   const isOfModel = test.options.model !== undefined && realTime === null;
+  // What all runs of a series have broken together, such as a share of answers, no single one repeats.
+  if (testRun.series?.joined !== undefined) return null;
   if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
   const { bench } = test.options;
   const path = join(runFolder, "faults.yaml");
@@ -40,8 +42,9 @@ export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedRu
   }
 }
 
-function experimentText(testRun: ReportedRun, { settings, words, options }: Test, folder: string): string {
-  const { result, seed, shrunk } = testRun;
+function experimentText(testRun: ReportedRun, { words, options, ...test }: Test, folder: string): string {
+  const { result, seed, shrunk, series } = testRun;
+  const settings = { ...test.settings, ...series?.draw };
   const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
   const kind = model === undefined ? options.workload : undefined;
   const document = new Document();
@@ -64,10 +67,10 @@ function experimentText(testRun: ReportedRun, { settings, words, options }: Test
     latency: options.latency ? `${options.latency}ms` : undefined,
     duration: formatDurationUs((shrunk?.variant ?? settings).durationUs),
     seed,
-    workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: options.rate }),
+    workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: settings.requestsPerSecond }),
     faults: linesOf("faults"),
     recorded: {
-      allFaults: settings.hasAllFaults,
+      allFaults: test.settings.hasAllFaults,
       ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
       ...(shrunk && { availability: undefined, requests: shrunk.variant.slots?.map((slot) => inOneLine(slot)) }),
       leaders: linesOf("leaders"),

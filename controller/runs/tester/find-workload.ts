@@ -4,7 +4,7 @@ import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { isAsyncFunction, isGeneratorFunction } from "node:util/types";
 import { closest } from "../../../hardware/suggestion.ts";
-import { type Shell, UserError } from "../../base/shell.ts";
+import { type Stream, UserError } from "../../base/shell.ts";
 import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { ModelError } from "../../check/own-model/model.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
@@ -36,7 +36,7 @@ export function workloadNameOf({ workload, model }: WorkloadChoice): WorkloadNam
 /** Runs the model file, if there is one. @throws {UserError} if that is at fault, as do the functions of its workload */
 export async function findWorkload(
   { workload, model }: WorkloadChoice,
-  { folder, err }: Pick<Shell, "folder" | "err">,
+  { folder, err }: { readonly folder: string; readonly err: Pick<Stream, "write"> },
 ): Promise<Workload> {
   if (model === undefined) return workloads[workload];
   const path = resolve(folder, model);

@@ -14,6 +14,7 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { predates } from "../../tester/plan/settings.ts";
+import type { Draw } from "../../tester/plan/swarm.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
 import { scriptedWorkload } from "../../tester/plan/workloads/model-script.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
@@ -39,7 +40,7 @@ export type RepeatedTestRun = {
   readonly isSame: boolean | null;
 };
 
-type StoredScript = RequestScript & { readonly variant?: Variant | undefined };
+type StoredScript = RequestScript & { readonly variant?: Variant | undefined; readonly draw?: Draw | undefined };
 
 /** Repeats a stored test run, and compares the two. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
@@ -158,7 +159,8 @@ function planOfStored(shell: Shell, testRun: StoredTestRun, script: StoredScript
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };
   const plan = planOf(findProgram({ words, bin: options.bin, folder: shell.folder, isHttp }), workload, options, bench);
-  return script.variant === undefined ? plan : { ...plan, settings: settingsOfVariant(plan.settings, script.variant) };
+  const drawn = { ...plan.settings, ...script.draw };
+  return { ...plan, settings: script.variant === undefined ? drawn : settingsOfVariant(drawn, script.variant) };
 }
 
 /** Empty for a built-in workload, and for a program that did not start. */

@@ -67,7 +67,12 @@ export function storeTestRun(
 ): string | null {
   const { events, calls, script } = finished.result;
   const record = recordOf(finished, inputs, shell);
-  const requests = script && { ...script, slots: undefined, variant: finished.shrunk?.variant };
+  const requests = script && {
+    ...script,
+    slots: undefined,
+    variant: finished.shrunk?.variant,
+    draw: finished.series?.draw,
+  };
   for (const event of events) folder.addEvent(event);
   storeWrittenFiles(folder.path, finished.result.writtenFiles ?? [], shell);
   return finishFolder(folder, shell, {

@@ -241,13 +241,19 @@ export class Load {
     };
     if (demands === undefined || decisions === undefined)
       new FinalRequests(this.#settings, parts, end).begin(hasServed);
-    else if (!hasServed || this.#settings.skipsEnding === true) end([]);
+    else if (!(hasServed || this.#couldServe()) || this.#settings.skipsEnding === true) end([]);
     else {
       const found = { faults: records().faults, readSample: this.readSample };
       new ModelEnding(this.#settings, { ...parts, demands, decisions, ...found }, (recovery) =>
         end([], recovery),
       ).begin();
     }
+  }
+
+  /** Whether only the faults can have kept all requests from succeeding. The nodes must then still recover. */
+  #couldServe(): boolean {
+    const { baseline = [] } = this.#settings;
+    return baseline.length > 0 && this.calls.length > 0 && this.#parts.records().faults.length > 0;
   }
 
   /** An answer after the client's timeout is still an answer, so only a long silence shows that a request hangs. */

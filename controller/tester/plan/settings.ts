@@ -28,6 +28,11 @@ export type RunSettings = {
   readonly faults: readonly NodeFaultKind[];
   /** `--nemesis all`: adds each survivable fault that is possible, and begins the next one as soon as the nodes have recovered. */
   readonly hasAllFaults?: boolean;
+  /**
+   * Set in a run of a series, which has only the kinds in `faults`; `hasAllFaults` then only sets their pace. Each stop at a file
+   * operation costs the start of a process, so the run has at most `fileStopsMax`.
+   */
+  readonly swarm?: { readonly fileStopsMax: number };
   /** What `all` adds from the adapters. Known only when the nodes have started. */
   readonly offeredFaults?: readonly NodeFaultKind[];
   /** Whether drawn faults always leave a majority running and connected. */
@@ -58,6 +63,9 @@ export type RunSettings = {
   /** Set if the nodes may use their boards' cables themselves. */
   readonly network?: ServerSettings | undefined;
 };
+
+/** The settings that the runs of a test share. */
+export type TestSettings = Omit<RunSettings, "seed">;
 
 /** Whether this is the replay of a run that was stored before this format. */
 export function predates(format: number, { storedFormat = format }: Pick<RunSettings, "storedFormat">): boolean {

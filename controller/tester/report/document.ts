@@ -3,11 +3,12 @@
 import { suspectStops } from "./disk-story.ts";
 import { evidenceOf } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { caveatsOf, figuresOf, type ReportedRun } from "./figures.ts";
+import { caveatsOf, figuresOf, type ReportedRun, withTotals } from "./figures.ts";
 
 /** The verdict with its reasons and figures. */
 export function testDocument(reported: ReportedRun) {
-  const { result, judged, seed, runs, realTime, difference } = reported;
+  const { result, judged, seed, runs, realTime, difference, series } = reported;
+  const whole = withTotals(reported);
   return {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
@@ -29,14 +30,15 @@ export function testDocument(reported: ReportedRun) {
     stage: result.stage?.stageCase ?? null,
     seed,
     runs,
+    series: series === undefined ? null : { runs: series.of, firstSeed: series.firstSeed, virtualUs: series.virtualUs },
     shrunkFrom: reported.shrunk?.from ?? null,
     fingerprint: realTime === null ? result.fingerprint : null,
     time: realTime === null ? "virtual" : "real",
     difference,
     repeats: reported.repeats ?? null,
-    evidence: evidenceOf(result),
-    caveats: caveatsOf(reported),
-    figures: figuresOf(reported),
+    evidence: evidenceOf(whole.result),
+    caveats: caveatsOf(whole),
+    figures: figuresOf(whole),
     faults: result.faults,
     interrupted: result.interrupted,
   };

@@ -5,8 +5,8 @@ import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { ModelRecovery } from "../clients/ending.ts";
 import { nodeFaultKinds } from "../plan/faults/kinds.ts";
-import type { RecordedRun } from "../run/result.ts";
-import { effectTexts, type FaultEffects, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
+import type { FaultEffects, RecordedRun } from "../run/result.ts";
+import { effectTexts, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
 import { kindsTried } from "../verdict/faults.ts";
 
 /** How many requests were sent, and how many of them succeeded. */

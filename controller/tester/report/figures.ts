@@ -1,12 +1,12 @@
 /** The statistics of a run, and the caveats about its result. */
 
-import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import type { RecordedRun } from "../run/result.ts";
+import type { Draw } from "../plan/swarm.ts";
+import type { MessageCounts, RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
 import type { RunCosts } from "../verdict/costs.ts";
 import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
@@ -31,24 +31,42 @@ export type ReportedRun = {
   /** Whether a second run with this seed was the same. Missing if there was none. */
   readonly repeats?: boolean;
   readonly shrunk?: Shrunk | undefined;
+  readonly series?: ReportedSeries;
+  /** Set if the test would have been a series in virtual time. */
+  readonly isOnlyRun?: true;
 };
+
+/** The series to which a reported run belongs. */
+export type ReportedSeries = {
+  /** How many runs it has if none fails. */
+  readonly of: number;
+  readonly firstSeed: number;
+  readonly virtualUs: number;
+  /** That of the reported run. */
+  readonly draw: Draw;
+  /** Missing if the run is invalid, since the report is then about that run alone. */
+  readonly joined: JoinedRuns | undefined;
+};
+
+/** The runs of a series as one record. */
+export type JoinedRuns = Pick<ReportedRun, "result" | "costs">;
+
+/** The run that the figures, the evidence and the caveats are about: all runs of a series together, unless one has failed. */
+export function withTotals(reported: ReportedRun): ReportedRun {
+  return { ...reported, ...reported.series?.joined };
+}
 
 /** Counts of requests and messages, and latencies. */
 export function figuresOf({ result, costs }: Pick<ReportedRun, "result" | "costs">) {
-  const { calls, unsentRequests, nodes, events } = result;
+  const { calls, unsentRequests } = result;
   const { serverMessages, allMessages, operations, stable } = costs;
   const perOperation = (messages: number) =>
     operations === 0 ? null : Math.round((100 * messages) / operations) / 100;
-  const between = events.filter(
-    (event): event is Flight =>
-      event.kind === "message" && nodes.includes(event.by) && nodes.includes(event.message.dest),
-  );
   return {
     requests: calls.length,
     ...countOutcomes(calls),
     unsentRequests,
-    messagesBetweenNodes: between.length,
-    lostAtCuts: countLostAtCuts(result),
+    ...countMessages(result),
     serverMessages,
     messagesPerOperation: perOperation(serverMessages),
     allMessagesPerOperation: perOperation(allMessages),
@@ -57,8 +75,12 @@ export function figuresOf({ result, costs }: Pick<ReportedRun, "result" | "costs
   };
 }
 
-function countLostAtCuts({ events }: RecordedRun): number {
-  return events.filter((event) => event.kind === "message" && event.lost === "cut").length;
+/** Counts the messages of a run. */
+export function countMessages({ events, nodes, totals }: RecordedRun): MessageCounts {
+  const flights = events.filter((event) => event.kind === "message");
+  const between = flights.filter(({ by, message }) => nodes.includes(by) && nodes.includes(message.dest));
+  const lost = flights.filter((flight) => flight.lost === "cut");
+  return totals?.messages ?? { messagesBetweenNodes: between.length, lostAtCuts: lost.length };
 }
 
 function requestLatencyMs({ calls }: RecordedRun) {
@@ -84,7 +106,8 @@ export function caveatsOf({
   realTime,
   difference,
   repeats,
-}: Pick<ReportedRun, "result" | "judged" | "realTime" | "difference" | "repeats">): readonly string[] {
+  isOnlyRun,
+}: Pick<ReportedRun, "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun">): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -103,6 +126,11 @@ export function caveatsOf({
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
+    );
+  }
+  if (isOnlyRun && verdict === "valid") {
+    caveats.push(
+      "This was a single run, whose later faults can hide the damage of earlier ones. More runs find more: try --runs 10 --time-limit 10.",
     );
   }
   const stalls = new MachineStalls(result);

@@ -4,7 +4,7 @@ import { printable, printableLines } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Paint } from "../../base/paint.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
-import { count, seconds } from "../../base/words.ts";
+import { count, grouped, seconds } from "../../base/words.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import type { RecordedRun } from "../run/result.ts";
@@ -14,7 +14,7 @@ import { lossReasons } from "../verdict/judge.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { caveatsOf, figuresOf, milliseconds, type ReportedRun } from "./figures.ts";
+import { caveatsOf, figuresOf, milliseconds, type ReportedRun, withTotals } from "./figures.ts";
 import { faultLines } from "./reported-story.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
@@ -24,7 +24,8 @@ export function testText(
 ): string {
   const { result, judged, shrunk } = reported;
   const { verdict, promises, story, steps, advice } = judged;
-  const figures = figuresOf(reported);
+  const whole = withTotals(reported);
+  const figures = figuresOf(whole);
   const lines = [
     `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(reported, figures)}`,
     ...originLines(reported),
@@ -52,13 +53,13 @@ export function testText(
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
-  const evidence = evidenceRows(result).flatMap(([label, text]) =>
+  const evidence = evidenceRows(whole.result).flatMap(([label, text]) =>
     wrapped(text, Math.max(40, columns - 20)).map((part, at) => `  ${(at === 0 ? label : "").padEnd(17)}${part}`),
   );
   // The figures of a shrunk run say nothing about the program.
   if (evidence.length > 0 && shrunk === undefined)
     lines.push("", ...evidence, ...(result.failure === null ? costLines(figures, result) : []));
-  for (const caveat of caveatsOf(reported)) lines.push("", ...wrapped(caveat, columns - 1));
+  for (const caveat of caveatsOf(whole)) lines.push("", ...wrapped(caveat, columns - 1));
   return `${lines.join("\n")}\n`;
 }
 
@@ -69,7 +70,7 @@ function stallsOf(result: RecordedRun): string {
   return lostUs === 0 ? "" : `${sentence} `;
 }
 
-function summaryOf({ result, judged, seed, runs }: ReportedRun, figures: Figures): string {
+function summaryOf({ result, judged, seed, runs, series }: ReportedRun, figures: Figures): string {
   if (result.stage !== undefined) {
     const { stage } = result.stage.stageCase;
     const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
@@ -82,14 +83,19 @@ function summaryOf({ result, judged, seed, runs }: ReportedRun, figures: Figures
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
     ...(hangingRequests > 0 ? [`${count(hangingRequests, "request")} still hung at the end`] : []),
     ...(result.hasNetwork === true ? [] : [`${count(messages, "message")} between nodes`]),
-    ...(runs > 1 ? [`run ${runs}, with seed ${seed}`] : []),
+    ...(runs > 1 && series?.joined === undefined ? [`run ${runs}, with seed ${seed}`] : []),
   ];
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
 }
 
-function originLines({ shrunk, seed }: ReportedRun): readonly string[] {
-  if (shrunk === undefined) return [];
-  return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
+function originLines({ shrunk, seed, runs, series, judged }: ReportedRun): readonly string[] {
+  if (shrunk !== undefined) return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
+  if (series?.joined === undefined) return [];
+  const { of, firstSeed, virtualUs } = series;
+  const size = `${runs < of ? `${runs} of ` : ""}${count(of, "run")}, with ${grouped(virtualUs / 1_000_000)} s of virtual time`;
+  const next =
+    judged.verdict === "valid" ? `--seed ${firstSeed + of} tries ${of} more` : `The stored one has seed ${seed}`;
+  return [`These are the totals of ${size}. ${next}.`];
 }
 
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */

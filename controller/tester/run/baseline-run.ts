@@ -7,11 +7,10 @@ import { groupBy } from "../../../device/lists.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { baselineOf, byKind, readBaselineOf } from "../clients/recovery/baseline.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import type { RunSettings, TestSettings } from "../plan/settings.ts";
 import type { ServedKind } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "./result.ts";
 
-type TestSettings = Omit<RunSettings, "seed">;
 type Execute = (settings: RunSettings) => Promise<RecordedRun>;
 
 /** Long enough for an election, and for some requests of each kind at each node. */
@@ -29,19 +28,30 @@ export async function measureBaseline(
   settings: TestSettings,
   run: Execute,
 ): Promise<readonly ServedKind[] | undefined> {
-  const { workload, bench, isRealTime } = settings;
-  const hasFaults = plannedKinds({ ...settings, seed }).length > 0;
-  const isNeeded = workload.demands?.mustRecover === true && !isRealTime && hasFaults;
+  const { workload, isRealTime } = settings;
+  const isNeeded = workload.demands?.mustRecover === true && !isRealTime && plannedKinds(settings).length > 0;
   if (settings.baseline !== undefined || !isNeeded) return settings.baseline;
+  return servedIn(await runBaseline(settings, run));
+}
+
+/** Executes the run from which a baseline is taken. */
+export function runBaseline(settings: TestSettings, run: Execute): Promise<RecordedRun> {
   const { durationUs, readSampleUs, requestsPerSecondAtNode } = baseline;
-  const requestsPerSecond = Math.min(settings.requestsPerSecond, requestsPerSecondAtNode * bench.boards.length);
-  const { calls, readSample = [] } = await run({
-    ...withoutFaults(settings),
-    durationUs,
-    readSampleUs,
-    requestsPerSecond,
-  });
+  const requestsPerSecond = Math.min(
+    settings.requestsPerSecond,
+    requestsPerSecondAtNode * settings.bench.boards.length,
+  );
+  return run({ ...withoutFaults(settings), durationUs, readSampleUs, requestsPerSecond });
+}
+
+/** The baseline in such a run. */
+export function servedIn({ calls, readSample = [] }: RecordedRun): readonly ServedKind[] {
   return [...baselineOf(calls), ...readBaselineOf(readSample)];
+}
+
+/** The time from the start of such a run until its first success. If there was none, a guess. */
+export function warmUpUsOf({ calls, beganAtUs }: RecordedRun): number {
+  return calls.find(({ outcome }) => outcome === "ok")?.completedAtUs ?? (beganAtUs ?? 0) + 2 * baseline.durationUs;
 }
 
 /**

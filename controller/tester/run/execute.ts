@@ -53,6 +53,9 @@ export type RunTools = {
   readonly openJournal?: () => JournalWriter | undefined;
 };
 
+/** Executes one run. */
+export type ExecuteRun = (settings: RunSettings, tools: RunTools) => Promise<RecordedRun>;
+
 /** Takes all calls and faults so far, and the new events. The calls are complete up to `untilUs`, which is infinite at the end. */
 export type JournalWriter = (records: Pick<RecordedRun, "calls" | "events" | "faults">, untilUs: number) => void;
 
@@ -89,12 +92,13 @@ export async function executeRun(
       data.finish(false);
       throw error;
     });
-  const { written, bypasses, sharing } = data.finish(
+  const { written, bypasses, sharing, outsideChanges } = data.finish(
     program.keepsTurns && !result.interrupted && result.isCostly !== true,
   );
   return {
     ...result,
     writtenFiles: written,
+    outsideChanges,
     logLines: log.lines,
     bypasses: [...(result.bypasses ?? []), ...bypasses],
     ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),

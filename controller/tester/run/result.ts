@@ -16,6 +16,20 @@ import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
 /** A line of a node's log. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
 
+/** What the faults have done to the program. A field is missing if no fault could have that effect, or the bench cannot count it. */
+export type FaultEffects = {
+  readonly messagesLostAtCuts?: number;
+  readonly messagesDuringNoise?: number;
+  readonly messagesFalsified?: number;
+  readonly processesKilled?: number;
+  readonly processesPaused?: number;
+  /** The file operations that power cuts found unflushed. */
+  readonly unflushedOperations?: number;
+};
+
+/** The messages that nodes have sent each other, and all that cuts have dropped. */
+export type MessageCounts = { readonly messagesBetweenNodes: number; readonly lostAtCuts: number };
+
 /** A finished run. All times are microseconds since its start. */
 export type RecordedRun = {
   readonly nodes: readonly string[];
@@ -28,6 +42,8 @@ export type RecordedRun = {
   readonly script?: RequestScript | undefined;
   /** All messages, and what happened to nodes and cables. */
   readonly events: readonly NodeEvent[];
+  /** Replaces the events in the digest of a run, and in the joined runs of a series. */
+  readonly totals?: { readonly effects: FaultEffects; readonly messages: MessageCounts };
   readonly faults: readonly NodeFault[];
   readonly drawn?: readonly DrawnEntry[] | undefined;
   readonly idleFaults?: readonly IdleFault[];
@@ -36,6 +52,8 @@ export type RecordedRun = {
   readonly diskStops?: readonly DiskStop[];
   /** Missing on boards, and for a program in this process. */
   readonly writtenFiles?: readonly WrittenFiles[];
+  /** The files outside the nodes' own folders that they have changed. */
+  readonly outsideChanges?: readonly string[] | undefined;
   /** Whether a node was stopped at a file operation, be it by `--nemesis` or by an experiment's `recorded` section. */
   readonly hasFileStops?: true;
   readonly offeredFaults?: readonly AdapterKind[];

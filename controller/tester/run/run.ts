@@ -239,7 +239,7 @@ export class Run {
 
   /** An experiment lists its stops at file operations. `--nemesis` draws them, until the time limit. */
   #stopChoice(random: Random): StopChoice {
-    const { recorded, seed, sparesMajority, durationUs } = this.#settings;
+    const { recorded, seed, sparesMajority, durationUs, swarm } = this.#settings;
     if (recorded !== undefined) return new RecordedStops(recorded.stops ?? []);
     const kinds = (["power-cut", "crash"] as const).filter((kind) => drawnKinds(this.#settings).includes(kind));
     const isCalm = (node: string): boolean =>
@@ -250,9 +250,10 @@ export class Run {
       this.beganAtUs === null
         ? this.world.nowUs < startUsMax / 10
         : this.doneUs < durationUs && (this.disks.faults.length + 1) * this.#startUps.usualUs < durationUs / 3;
+    const isAffordable = (): boolean => this.disks.faults.length < (swarm?.fileStopsMax ?? Infinity);
     return new DrawnStops(kinds, seed, random, {
       successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
-      mayStop: (node) => hasTime() && (sparesMajority !== true || isCalm(node)),
+      mayStop: (node) => isAffordable() && hasTime() && (sparesMajority !== true || isCalm(node)),
     });
   }
 

@@ -6,7 +6,7 @@ import { UserError } from "../../base/shell.ts";
 import { suspectOf, worksWithOthers } from "../clients/unanswered.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { OutsideWorld } from "../programs/failures.ts";
-import type { RunTools } from "../run/execute.ts";
+import type { ExecuteRun, RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
@@ -15,27 +15,26 @@ import { kindOfFailure, Shrinker } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
-export type VariantParts = {
-  readonly settings: RunSettings;
-  readonly tools: RunTools;
-  /** How long it took. */
-  readonly runMs: number;
-  runOne(settings: RunSettings, tools: RunTools): Promise<RecordedRun>;
-  /** Called several times a second while a failure is shrunk, with the share of the time for that. */
+export type VariantParts = { readonly settings: RunSettings; readonly tools: RunTools; readonly runOne: ExecuteRun };
+
+/** What shrinking needs beside that. */
+export type ShrinkParts = VariantParts & {
+  /** Whether the program runs in this process, where an attempt takes milliseconds. */
+  readonly isInProcess: boolean;
+  /** Called several times a second, with the share of the attempts that are used up. */
   onShrinking(share: number, smallest: RunSize): void;
 };
 
-/** The time for shrinking is that of some original runs, within these bounds. */
-const shrinkTime = { runs: 5, msMin: 15_000, msMax: 60_000 } as const;
+/** The limit is no time, so that a busy machine finds the same run. */
+const attemptsMax = { withProcesses: 60, inProcess: 1_000 } as const;
+/** An attempt counts once more for each so many events, and for each so many restarts. */
+const attemptSize = { events: 4_000, restarts: 8 } as const;
 /** A variant whose history is harder to check is not worth the wait. */
-const checkMsMax = 5_000;
+const checkStepsMax = 2_000_000;
 const shortWaitMs = 10_000;
 
-/** The smallest run that fails, or the original if none does. The log folder then has the logs of that run. */
-export async function smallestFailure(original: VariantRun, parts: VariantParts): Promise<VariantRun> {
-  const failed = original.judged.verdict === "invalid" ? original : await confirmHang(original, parts);
-  if (failed === null) return original;
-  if (failed.result.interrupted) return failed;
+/** The smallest run that fails like this one. The log folder then has the logs of that run. */
+export async function smallestFailure(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun> {
   return (await shrinkWithShortWaits(failed, parts)) ?? shrink(failed, parts);
 }
 
@@ -43,7 +42,7 @@ export async function smallestFailure(original: VariantRun, parts: VariantParts)
  * Minutes of waiting for a recovery would make each attempt slow. So the attempts wait only briefly, and the smallest is confirmed
  * with the whole wait. Returns `null` if the failure needed no such wait, or if the smallest variant has merely been slow.
  */
-async function shrinkWithShortWaits(failed: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
+async function shrinkWithShortWaits(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun | null> {
   const { settings, tools } = parts;
   const { demands } = settings.workload;
   const { events, beganAtUs } = failed.result;
@@ -59,7 +58,7 @@ async function shrinkWithShortWaits(failed: VariantRun, parts: VariantParts): Pr
 }
 
 /** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
-async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
+export async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
   const { workload, durationUs } = parts.settings;
   const suspect = result.faults.length === 0 ? null : suspectOf(result, workload);
   if (suspect === null) return null;
@@ -75,11 +74,10 @@ async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise
   return null;
 }
 
-async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantRun> {
+async function shrink(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun> {
   const shrinker = new Shrinker(failed, parts.settings.durationUs);
-  const startedMs = performance.now();
-  const limitMs = Math.min(Math.max(shrinkTime.runs * parts.runMs, shrinkTime.msMin), shrinkTime.msMax);
-  const share = (): number => (performance.now() - startedMs) / limitMs;
+  let attempts = 0;
+  const share = (): number => attempts / (parts.isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses);
   const watcher = {
     onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
     isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),
@@ -90,11 +88,17 @@ async function shrink(failed: VariantRun, parts: VariantParts): Promise<VariantR
     const run = await runVariant(next.value, parts, watcher);
     // Ctrl-C within a program in this process does not reach the watcher.
     if (run?.result.interrupted === true) break;
+    attempts += weightOf(run?.result ?? shrinker.smallest.result);
     next = search.next(run);
     if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts.tools.logFolder) };
   }
   restoreLogs(parts.tools.logFolder, kept.logs);
   return kept.run;
+}
+
+function weightOf({ events, nodes }: RecordedRun): number {
+  const restarts = events.filter(({ kind }) => kind === "starts").length - nodes.length;
+  return 1 + Math.floor(events.length / attemptSize.events + Math.max(0, restarts) / attemptSize.restarts);
 }
 
 function hasSameSize(one: VariantRun, other: VariantRun): boolean {
@@ -114,7 +118,7 @@ async function runVariant(
     const result = withUndeliveredFailed(
       await parts.runOne(settings, { cleanup, logFolder, watcher, awaitsLog: true }),
     );
-    const workloadSettings = { ...settings.workloadSettings, checkMsMax };
+    const workloadSettings = { ...settings.workloadSettings, checkStepsMax };
     // Among few requests, even a correct program may miss a share of answers.
     const judged = judgeRun(result, { ...settings, workloadSettings, availability: null });
     // Nor need each type of request succeed.

@@ -20,7 +20,11 @@ export type Variant = {
 };
 
 /** A judged run. `variant` is missing for the original one. */
-export type VariantRun = { readonly result: RecordedRun; readonly judged: JudgedRun; readonly variant?: Variant };
+export type VariantRun = {
+  readonly result: RecordedRun;
+  readonly judged: JudgedRun;
+  readonly variant?: Variant | undefined;
+};
 
 /** How a reported run was derived from that of its seed, and the size of that one. */
 export type Shrunk = { readonly variant: Variant; readonly from: RunSize };
@@ -44,6 +48,7 @@ export function settingsOfVariant<Settings extends Omit<RunSettings, "seed" | "i
     durationUs,
     faults: [],
     hasAllFaults: false,
+    onMessage: undefined,
     scheduled: faultsSpelledFor(original.bench, experiment),
     recorded: { ...experiment.recorded, ...(slots && { requests: [...slots] }) },
   };

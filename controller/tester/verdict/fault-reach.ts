@@ -9,7 +9,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
 import type { IdleFault, NodeFault } from "../plan/faults/kinds.ts";
 import type { Bypass } from "../programs/bypass.ts";
-import type { RecordedRun } from "../run/result.ts";
+import type { FaultEffects, RecordedRun } from "../run/result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
 type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes">;
@@ -65,13 +65,18 @@ export function nemesisKind(kind: string): string {
   return partitions.includes(kind) ? "partition" : kind;
 }
 
-/** The kinds of faults that have happened, but that the program has escaped. */
-export function unreachedKinds(result: Recorded): readonly IdleFault[] {
+/** One bypass for each way that the program has used. */
+export function allBypasses(result: Recorded): readonly Bypass[] {
   const ofSocket = flightsBetweenNodes(result).find(isOfSocket);
   const simulated: readonly Bypass[] = ofSocket === undefined ? [] : [{ node: ofSocket.by, way: "simulated sockets" }];
-  const bypasses = [...(result.bypasses ?? []), ...simulated].filter(
+  return [...(result.bypasses ?? []), ...simulated].filter(
     (bypass, at, all) => all.findIndex(({ way }) => way === bypass.way) === at,
   );
+}
+
+/** The kinds of faults that have happened, but that the program has escaped. */
+export function unreachedKinds(result: Recorded): readonly IdleFault[] {
+  const bypasses = allBypasses(result);
   return [...new Set(result.faults.map(({ kind }) => nemesisKind(kind)))].flatMap((kind) => {
     const bypass = bypasses.find((each) => escapes[each.way].kinds.includes(kind));
     return bypass === undefined ? [] : { kind, why: escapes[bypass.way].why(bypass) };
@@ -87,19 +92,11 @@ export function reachedFaults(result: Recorded): readonly NodeFault[] {
   });
 }
 
-/** What the faults have done to the program. A field is missing if no fault could have that effect, or the bench cannot count it. */
-export type FaultEffects = {
-  readonly messagesLostAtCuts?: number;
-  readonly messagesDuringNoise?: number;
-  readonly messagesFalsified?: number;
-  readonly processesKilled?: number;
-  readonly processesPaused?: number;
-  /** The file operations that power cuts found unflushed. */
-  readonly unflushedOperations?: number;
-};
-
 /** Counts the effects of the faults that count. */
-export function faultEffects(result: Recorded & Pick<RecordedRun, "diskStops" | "hasNetwork">): FaultEffects {
+export function faultEffects(
+  result: Recorded & Pick<RecordedRun, "diskStops" | "hasNetwork" | "totals">,
+): FaultEffects {
+  if (result.totals !== undefined) return result.totals.effects;
   const faults = reachedFaults(result);
   const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
   const noises = faults.filter(({ kind }) => kind === "noise");

@@ -33,6 +33,8 @@ export type RunDemands = AskedFaults & {
   /** The fraction of requests that must succeed; `null` for any. */
   readonly availability: number | null;
   readonly network?: ServerSettings | undefined;
+  /** A short run need not have each kind of request and of fault. The series judges those for all its runs together. */
+  readonly isOfSeries?: boolean;
 };
 
 /** The judgement of a run. */
@@ -84,10 +86,9 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const isRead = calls.some(({ isFinal, node }) => isFinal && result.recovery?.answering.includes(node));
   const losses = isRead ? demands.workload.losses?.(calls) : undefined;
   const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls, losses)];
-  if (isWhole) promises.push(...judgeFaults(demands, result));
+  if (isWhole && demands.isOfSeries !== true) promises.push(...judgeFaults(demands, result));
   if (unended !== "") promises.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
-  const worst = (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
-  const verdict = worst ?? (interrupted ? "unknown" : "valid");
+  const verdict = worstOf(promises) ?? (interrupted ? "unknown" : "valid");
   const wrong = promises.find((promise) => promise.verdict === "invalid");
   const judged = {
     verdict,
@@ -106,6 +107,11 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const blamesSnapshots = stage?.stageCase.stage === "snapshot" && rule !== null && !rule.includes("snapshot");
   const advice = blamesSnapshots ? `${rules.snapshot} ${rule}` : rule;
   return { ...judged, advice, steps: raftStory(result, violation, wrong.calls) };
+}
+
+/** `undefined` if all promises are kept. */
+export function worstOf(promises: readonly Judged[]): VerdictName | undefined {
+  return (["invalid", "unknown"] as const).find((name) => promises.some(({ verdict }) => verdict === name));
 }
 
 /** No promise if the nodes report nothing, and none that is kept if the program failed. */
@@ -130,31 +136,46 @@ function judgeCalls(
   stalls: MachineStalls,
   losses: Losses | undefined,
 ): readonly Judged[] {
-  const { failure, calls, interrupted, stage, recovery } = result;
+  const { failure, calls, stage, recovery } = result;
   if (failure !== null) return [judgeFailure(failure, result, demands.workload, stalls)];
   const { workload, workloadSettings, network } = demands;
   const judge = (some: readonly Call[]): Judged => workload.judge(some, workloadSettings);
   // A stage demands answers itself, when no fault prevents them.
   if (stage !== undefined) return isWhole && calls.length > 0 ? [judge(calls)] : [];
-  // A fault that found no file to damage has still killed its server.
-  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
-  const isTotal = workload.isAlwaysAvailable === true && isCalm;
-  const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   const hasAnswers = calls.length === 0 || calls.some(({ outcome }) => outcome === "ok");
-  // Such final requests are repeated until they succeed, so they show nothing about the share of answers.
-  const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
-  const counted = isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls;
   // A server that was not read may have the missing writes.
   const hasLost = network !== undefined && losses !== undefined && losses.count > 0 && recovery?.lacking.length === 0;
   const judgeData = () =>
     hasLost
       ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true)
       : [withWait(judge(calls), result)];
+  const recovered = judgeRecovery(result, (demands.availability ?? 0) > 0, stalls);
   return [
     ...(hasAnswers ? judgeData().map((each) => excuseIfOverdue(each, result, stalls)) : []),
     ...(isWhole ? judgeHangs(result, workload, stalls) : []),
+    ...(demands.isOfSeries === true ? recovered : judgeService(result, demands, stalls, recovered)),
+  ];
+}
+
+/** Whether each kind of request has succeeded, and enough of all. `recovered` goes between the two. */
+export function judgeService(
+  result: RecordedRun,
+  demands: RunDemands,
+  stalls: MachineStalls,
+  recovered: readonly Judged[],
+): readonly Judged[] {
+  const { calls, interrupted, recovery } = result;
+  const { workload } = demands;
+  // A fault that found no file to damage has still killed its server.
+  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
+  const isTotal = workload.isAlwaysAvailable === true && isCalm;
+  const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
+  // Such final requests are repeated until they succeed, so they show nothing about the share of answers.
+  const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
+  const counted = isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls;
+  return [
     (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, result, stalls),
-    ...judgeRecovery(result, (demands.availability ?? 0) > 0, stalls),
+    ...recovered,
     ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability, stalls)]),
   ];
 }

@@ -18,7 +18,7 @@ import type { FaultInjector } from "../../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../../experiment/fault-kinds.ts";
 import type { Fault } from "../../../experiment/model.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
-import type { RunSettings } from "../settings.ts";
+import type { RunSettings, TestSettings } from "../settings.ts";
 import { type Cast, type CastFault, castFault } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
@@ -38,12 +38,18 @@ const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", electio
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a run is asked to draw. */
-export function drawnKinds({ faults, hasAllFaults, offeredFaults = [] }: RunSettings): readonly NodeFaultKind[] {
+export function drawnKinds({
+  faults,
+  hasAllFaults,
+  offeredFaults = [],
+  swarm,
+}: TestSettings): readonly NodeFaultKind[] {
+  if (swarm !== undefined) return faults;
   return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
 }
 
 /** The kinds of all faults that a run may have, drawn or from an experiment. */
-export function plannedKinds(settings: RunSettings): readonly string[] {
+export function plannedKinds(settings: TestSettings): readonly string[] {
   const stops = settings.recorded?.stops ?? [];
   return [
     ...drawnKinds(settings),
@@ -91,7 +97,7 @@ export class Nemesis implements FaultPlan {
     this.#injector = injector;
     this.#cutsCables = cutsCables;
     this.#random = createRandom(seed).fork("nemesis");
-    this.#tried = settings.tried ?? assumedTried(settings, kinds);
+    this.#tried = settings.tried ?? (settings.swarm === undefined ? assumedTried(settings, kinds) : new Map());
     this.#watch = new ServiceWatch(settings);
     this.#scenes = scenesInOrder(settings, kinds, this.#tried, () => ({
       recovery: this.#watch.recoveryUs / faultIntervalUs,

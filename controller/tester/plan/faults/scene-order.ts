@@ -43,7 +43,7 @@ export function* scenesInOrder(
     ...timesOf(),
   });
   if (storedFormat === 6) yield* fixedScenes(settings, kinds);
-  else if (seed === 1) yield* opening(settings, kinds, drawingOf);
+  else if (seed === 1 && settings.swarm === undefined) yield* opening(settings, kinds, drawingOf);
   else
     yield* onceEach(
       kinds.filter((kind) => faults.includes(kind)),

@@ -62,7 +62,7 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
       return mayWait;
     },
     start: (random) => startRequests(file, run, random, http),
-    judge: (calls, { checkMsMax }) => run("check", () => judgeByModel(file.model, calls, checkMsMax)),
+    judge: (calls, { checkStepsMax }) => run("check", () => judgeByModel(file.model, calls, checkStepsMax)),
   };
 }
 

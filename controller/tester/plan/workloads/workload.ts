@@ -92,8 +92,8 @@ export type WorkloadSettings = {
   readonly keyCount: number;
   readonly writesPerKeyMax: number;
   readonly transactionLengthMax: number;
-  /** For a user's model: the time limit of the check, if it differs from the default. */
-  readonly checkMsMax?: number;
+  /** For a user's model: the limit of steps in the check, if it differs from the default. */
+  readonly checkStepsMax?: number;
 };
 
 /** The requests of one run. They depend on the seed, and for some workloads on earlier answers. */

@@ -25,6 +25,8 @@ export type FileFindings = {
   readonly bypasses: readonly Bypass[];
   /** Why the run can have no verdict, if data has or may have passed between nodes or runs through a file. */
   readonly sharing: string | null;
+  /** See `RecordedRun`. */
+  readonly outsideChanges?: readonly string[];
 };
 
 const tooManyUses =
@@ -91,9 +93,15 @@ export class DataDirectories {
     const { from, set, atMs } = this.#borrowed;
     const uses = takeJournal(journalOf(set));
     if (uses === null) return { written: this.#giveBack(wereIdle), bypasses: [], sharing: tooManyUses };
-    const { sharing, bypasses } = from.outside.judgeRun([...uses, ...usesOfOpenFiles(this.#openFiles)]);
+    const all = [...uses, ...usesOfOpenFiles(this.#openFiles)];
+    const { sharing, bypasses } = from.outside.judgeRun(all);
     const excess = uses.some(({ use }) => use === "begin") ? null : from.snapshot.findChangedExcess(atMs);
-    return { written: this.#giveBack(wereIdle), bypasses, sharing: sharing ?? (excess && excessSentence(excess)) };
+    return {
+      written: this.#giveBack(wereIdle),
+      bypasses,
+      sharing: sharing ?? (excess && excessSentence(excess)),
+      outsideChanges: from.outside.findChanges(all),
+    };
   }
 
   /** Like `finish`, after a start without requests. What it has written elsewhere counts for the next run. */

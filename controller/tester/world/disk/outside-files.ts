@@ -14,11 +14,11 @@ import { foldersUpFrom } from "../../programs/project-files.ts";
 /** `sharing` is why the run can have no verdict; `null` if it can. */
 export type OutsideFindings = { readonly sharing: string | null; readonly bypasses: readonly Bypass[] };
 
-/** Modules, the caches of loaders and build tools, and devices hold no state of the program. */
+/** Modules, the ledgers of timestamps, the caches of loaders and build tools, and devices hold no state of the program. */
 const stateless = new RegExp(
   [
     "^/(?:dev(?!/shm/)|proc|sys)/",
-    "/(?:tsx-[^/]+|(?:node|v8)-compile-cache[^/]*|jiti|node_modules/\\.cache|\\.npm|__pycache__)(?:/|$)",
+    "/(?:adrift-timestamps-[^/]+|tsx-[^/]+|(?:node|v8)-compile-cache[^/]*|jiti|node_modules/\\.cache|\\.npm|__pycache__)(?:/|$)",
     "/(?:go-build[^/]*|go/telemetry|hsperfdata_[^/]*|\\.gradle|\\.m2|\\.cargo|\\.bun|\\.cache/deno)/",
   ].join("|"),
 );
@@ -44,13 +44,24 @@ export class OutsideFiles {
     this.#probed = [...this.#probed, ...uses];
   }
 
+  /** Takes the files that runs in other processes have changed. */
+  noteLeftOver(paths: readonly string[]): void {
+    for (const path of paths) this.#leftOver.add(path);
+  }
+
+  /** The files that these uses change, and that other runs can see. */
+  findChanges(uses: readonly OutsideUse[]): readonly string[] {
+    const paths = new Set(uses.filter(isChange).map(({ path }) => path));
+    return [...paths].filter((path) => hasState(path) && !isWithin(path, this.#folder));
+  }
+
   /** @param uses Those of one run, in order. */
   judgeRun(uses: readonly OutsideUse[]): OutsideFindings {
-    const all = [...this.#probed, ...uses].filter(({ path }) => !stateless.test(path.replaceAll("\\", "/")));
+    const all = [...this.#probed, ...uses].filter(({ path }) => hasState(path));
     this.#probed = [];
     const flow = new DataFlow(all);
     const isShared = ({ path }: OutsideUse): boolean => !isWithin(path, this.#folder);
-    for (const { path } of all.filter(isChange).filter(isShared)) this.#leftOver.add(path);
+    this.noteLeftOver(this.findChanges(all));
     const old = flow.readsOfOld.find(({ path }) => this.#leftOver.has(path)) ?? this.#findOldMarker(all);
     for (const { use, path } of all.filter(isShared)) {
       if (use === "write" || use === "replace") this.#markers.add(path);
@@ -82,6 +93,10 @@ export class OutsideFiles {
     }
     return undefined;
   }
+}
+
+function hasState(path: string): boolean {
+  return !stateless.test(path.replaceAll("\\", "/"));
 }
 
 function isChange({ use }: OutsideUse): boolean {

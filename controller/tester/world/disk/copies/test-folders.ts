@@ -59,12 +59,13 @@ export class TestFolders {
 
 /**
  * Makes a folder whose name is the same in each test of a project, unless another test has it. So a run repeats even if the
- * program sends its own paths. The name is short, because the path of a Unix socket in it has a limit of 104 bytes.
+ * program sends its own paths. The name is short, because the path of a Unix socket in it has a limit of 104 bytes. All lanes
+ * of a series get names of the same length, so that such a program sends as many bytes in each.
  */
 function claimFolder(project: string): string {
   const hash = createHash("sha256").update(project).digest("hex").slice(0, 4);
   for (let number = 0; ; number += 1) {
-    const path = join(realpathSync.native(tmpdir()), `adrift-${hash}-${number}`);
+    const path = join(realpathSync.native(tmpdir()), `adrift-${hash}-${number.toString(36)}`);
     try {
       mkdirSync(path, { mode: 0o700 });
       return path;

@@ -1,0 +1,140 @@
+/** Joins the runs of a series into one record, from which its summary and the judgement of all runs together are made. */
+
+import { count } from "../../base/words.ts";
+import type { Call, Judged } from "../../check/workloads/calls.ts";
+import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import type { Recovery } from "../clients/ending.ts";
+import type { Workload } from "../plan/workloads/workload.ts";
+import { countMessages, type JoinedRuns } from "../report/figures.ts";
+import type { RecordedRun } from "../run/result.ts";
+import { measureRun } from "../verdict/costs.ts";
+import { allBypasses, faultEffects } from "../verdict/fault-reach.ts";
+import { judgeFaults } from "../verdict/faults.ts";
+import { type JudgedRun, judgeService, type RunDemands, worstOf } from "../verdict/judge.ts";
+import { judgeRecovery } from "../verdict/recovery.ts";
+import type { SeedRun } from "./seed-run.ts";
+
+/** What a series keeps of each run. Its record has totals instead of events. */
+export type RunDigest = JoinedRuns &
+  Pick<SeedRun, "seed" | "difference" | "repeats"> &
+  Pick<JudgedRun, "verdict" | "hangingRequests"> & {
+    readonly virtualUs: number;
+    /** The names of the guarantees that were judged. */
+    readonly promises: readonly string[];
+  };
+
+/** Drops what only the report of this very run would need. */
+export function condense({ result, judged, seed, difference, repeats }: SeedRun, workload: Workload): RunDigest {
+  const { events, logLines: _lines, writtenFiles: _files, script: _script, diskStops: _stops, ...rest } = result;
+  const totals = { effects: faultEffects(result), messages: countMessages(result) };
+  return {
+    result: { ...rest, events: [], bypasses: allBypasses(result), totals },
+    costs: measureRun(result, workload),
+    seed,
+    difference,
+    ...(repeats !== undefined && { repeats }),
+    verdict: judged.verdict,
+    hangingRequests: judged.hangingRequests,
+    virtualUs: events.at(-1)?.atUs ?? 0,
+    promises: judged.promises.map(({ name }) => name),
+  };
+}
+
+/** The runs as if each had followed the one before. */
+export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): JoinedRuns {
+  // A fault proves nothing in a run in which the nodes have never served.
+  const served = digests.filter(({ result }) => result.calls.some(({ outcome }) => outcome === "ok"));
+  const runs = served.length === 0 ? digests : served;
+  let endUs = 0;
+  const results = runs.map(({ result, virtualUs }) => {
+    endUs += virtualUs + 1;
+    return shifted(result, endUs - virtualUs - 1);
+  });
+  const totals = results.flatMap((each) => each.totals ?? []);
+  const result: RecordedRun = {
+    ...last.result,
+    calls: results.flatMap(({ calls }) => calls),
+    faults: results.flatMap(({ faults }) => faults),
+    idleFaults: results.flatMap(({ idleFaults = [] }) => idleFaults),
+    bypasses: results.flatMap(({ bypasses = [] }) => bypasses),
+    remarks: [...new Set(results.flatMap(({ remarks = [] }) => remarks))],
+    unsentRequests: results.reduce((sum, { unsentRequests }) => sum + unsentRequests, 0),
+    recovery: slowestRecovery(results.flatMap(({ recovery }) => recovery ?? [])),
+    totals: {
+      effects: sumOf(
+        {},
+        totals.map(({ effects }) => effects),
+      ),
+      messages: sumOf(
+        { messagesBetweenNodes: 0, lostAtCuts: 0 },
+        totals.map(({ messages }) => messages),
+      ),
+    },
+  };
+  const costs = runs.map(({ costs: { stable: _, ...counts } }) => counts);
+  return { result, costs: { ...sumOf({ serverMessages: 0, allMessages: 0, operations: 0 }, costs), stable: [] } };
+}
+
+/** Judges a series in which each run was valid. Whether requests succeed and faults happen shows only in all of them together. */
+export function judgeSeries(
+  last: JudgedRun,
+  { result }: JoinedRuns,
+  digests: readonly RunDigest[],
+  demands: RunDemands,
+): JudgedRun {
+  const stalls = new MachineStalls(result);
+  const answers = result.calls.filter(({ outcome }) => outcome === "ok").length;
+  const reason = `In each run, one order of the calls agrees with real time and with the model: ${count(answers, "answer")} in all.`;
+  const [name] = digests.flatMap(({ promises }) => promises);
+  const promises: readonly Judged[] = [
+    ...(name === undefined || answers === 0 ? [] : [{ name, verdict: "valid", reason, calls: [] } as const]),
+    ...judgeService(result, demands, stalls, judgeRecovery(result, false, stalls)).map((each) => ({
+      ...each,
+      calls: [],
+    })),
+    ...judgeFaults(demands, result),
+  ];
+  const hangingRequests = digests.reduce((sum, each) => sum + (each.hangingRequests ?? 0), 0);
+  return { ...last, verdict: worstOf(promises) ?? "valid", promises, hangingRequests };
+}
+
+function shifted(result: RecordedRun, byUs: number): RecordedRun {
+  const shift = (call: Call): Call => ({
+    ...call,
+    invokedAtUs: call.invokedAtUs + byUs,
+    completedAtUs: call.completedAtUs === null ? null : call.completedAtUs + byUs,
+  });
+  const faults = result.faults.map((fault) => ({ ...fault, fromUs: fault.fromUs + byUs, toUs: fault.toUs + byUs }));
+  return { ...result, calls: result.calls.map(shift), faults };
+}
+
+/** The longest times of any run, and the answers of all. */
+function slowestRecovery(recoveries: readonly Recovery[]): Recovery | undefined {
+  const withReads = recoveries.filter(({ reads }) => reads !== "probe");
+  const [first] = [...withReads, ...recoveries];
+  if (first?.ofModel === undefined) return first;
+  const found = recoveries.flatMap(({ ofModel }) => ofModel ?? []);
+  const longest = (time: "servedUs" | "agreedUs"): number | null => {
+    const times = found.flatMap((each) => each[time] ?? []);
+    return times.length === 0 ? null : Math.max(...times);
+  };
+  const compared = withReads.length === 0 ? recoveries : withReads;
+  return {
+    ...first,
+    answering: first.answering.filter((node) => compared.every(({ answering }) => answering.includes(node))),
+    ofModel: {
+      ...first.ofModel,
+      servedUs: longest("servedUs"),
+      agreedUs: longest("agreedUs"),
+      answers: found.reduce((sum, { answers }) => sum + answers, 0),
+      untried: [...new Set(found.flatMap(({ untried }) => untried))],
+    },
+  };
+}
+
+/** Adds the fields of the same name. */
+function sumOf<Counts extends { readonly [name: string]: number }>(zero: Counts, all: readonly Counts[]): Counts {
+  const sums: { [name: string]: number } = {};
+  for (const [name, value] of all.flatMap((each) => Object.entries(each))) sums[name] = (sums[name] ?? 0) + value;
+  return { ...zero, ...sums };
+}
