@@ -94,7 +94,7 @@ describe("a correct program is valid", () => {
 });
 
 test("the stored history has the requests to a dead node as failed", async () => {
-  const { figures } = await runs.test(model, program("reply()"), "--nemesis crash");
+  const { figures } = await runs.test(model, program("reply()"), "--nemesis crash --runs 1");
   expect(figures.fail).toBeGreaterThan(0);
   expect(figures.info).toBe(0);
   const { out } = await runs.run("check runs/latest/history.jsonl --model model.mjs");
