@@ -1,5 +1,6 @@
 /** The command that starts a program, and the environments in which Node.js programs are simulated. */
 
+import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { predates, type RunSettings } from "../plan/settings.ts";
 import { type NodeAddress, simulatedVariables } from "./addresses.ts";
@@ -34,15 +35,6 @@ export type ProgramCommand = {
   readonly isConfined?: boolean;
 };
 
-/**
- * A command's environment for virtual time, in which a function has no network. Node 20 parses the extra certificates at each
- * start, which can take longer than all the rest. The launcher restores the variable.
- */
-export function withoutCertificates({ environment, ownsOutput }: ProgramCommand): NodeJS.ProcessEnv {
-  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
-  return ownsOutput && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
-}
-
 /** Loaded into Node.js programs, so that they keep virtual time. */
 export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
 
@@ -60,6 +52,16 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "s
 export function inRealTime(command: ProgramCommand): ProgramCommand {
   const variables = { ADRIFT_REAL_TIME: "1", NODE_OPTIONS: optionsWithPreload(command) };
   return { ...command, mayStartDaemons: true, environment: { ...command.environment, ...variables } };
+}
+
+/**
+ * Node 20 parses the extra certificates at each start, although virtual time has no TLS. A launcher such as npx may need them.
+ * The preload restores the variable.
+ */
+function withoutCertificates({ file, environment, ownsOutput, isServer }: ProgramCommand): NodeJS.ProcessEnv {
+  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
+  const isStartedDirectly = ownsOutput === true || (isServer === true && basename(file, ".exe") === "node");
+  return isStartedDirectly && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
 }
 
 function optionsWithPreload(command: ProgramCommand): string {

@@ -35,6 +35,8 @@ export type FileCall =
 export type FileLayout = Pick<OutsideUse, "node" | "start"> & {
   /** Takes a line of JSON for each `OutsideUse`. */
   readonly journal: string;
+  /** Shared by all processes of the test. Its parent has the folders of all nodes. */
+  readonly moduleCache: string;
   readonly data: string;
   /** The top of the node's copy of the project. */
   readonly project: string;

@@ -10,7 +10,7 @@ const { constants, fstatSync, statSync } = require("node:fs");
 const { basename, dirname, join, sep } = require("node:path");
 const bench = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
-const { absolutePath, isPath, isWithin, layout, withoutLinks } = require("./disk/layout.cjs");
+const { absolutePath, isPath, isWithin, layout, packageCode, withoutLinks } = require("./disk/layout.cjs");
 const { afterSuccess, intercept, nativeBinding } = require("./intercept.cjs");
 const { currentStep, isReleased } = require("./turns.cjs");
 
@@ -94,7 +94,8 @@ function reportChildren() {
 /** @type {(name: string, args: unknown[]) => boolean} Whether a call changes the node's files, or opens one in its data directory. */
 function concernsNode(name, [first, second]) {
   if (descriptors.has(first)) return true;
-  if (/^(open|readFile)/.test(name) && isReadOnly(Number(second))) return (ownPath(first) ?? ["."])[0] !== ".";
+  if (/^(open|readFile)/.test(name) && isReadOnly(Number(second)))
+    return (ownPath(first, Number(second)) ?? ["."])[0] !== ".";
   return ownName(first) !== null || (!name.startsWith("write") && ownName(second) !== null);
 }
 
@@ -163,7 +164,7 @@ function splitWriteFileSync(binding) {
 
 /** @type {(given: NativePath, flags: number, descriptor: number | null) => void} */
 function noteOpen(given, flags, descriptor) {
-  const path = ownPath(given);
+  const path = ownPath(given, flags);
   descriptors.delete(descriptor);
   if (descriptor !== null) readers.delete(descriptor);
   if (path === null) return;
@@ -210,9 +211,13 @@ function report(call) {
   if (!isReleased()) bench.ask({ type: "file", ...call });
 }
 
-/** @type {(given: unknown) => DataPath | null} The file to which an argument leads; `null` unless it is one of the node's own. */
-function ownPath(given) {
-  return isPath(given) ? pathInside(withoutLinks(absolutePath(given))) : null;
+/** @type {(given: unknown, flags: number) => DataPath | null} The file that a call opens; `null` unless it is one of the node's own. */
+function ownPath(given, flags) {
+  if (!isPath(given)) return null;
+  const path = absolutePath(given);
+  // Following the links of each module would slow down every start.
+  const isInstalled = isReadOnly(flags) && packageCode.test(path) && pathInside(path) === null;
+  return isInstalled ? null : pathInside(withoutLinks(path));
 }
 
 /** @type {(given: unknown) => DataPath | null} Like `ownPath`, for a name that may itself be a symbolic link. */

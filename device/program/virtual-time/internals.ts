@@ -18,6 +18,15 @@ export type Class<Instance> = { readonly prototype: Instance; new (...args: unkn
 /** Node's object for a pending native call. */
 export type Request = { oncomplete: Method };
 
+/** `node:module`. `_pathCache` has the file that `require` has found for a name and a list of folders. */
+export type ModuleLoader = {
+  /** Since Node 22.8. */
+  enableCompileCache?(folder: string): unknown;
+  /** Since Node 22.10. */
+  flushCompileCache?(): void;
+  _pathCache?: Record<string, string>;
+};
+
 /** The results of `process.binding`. */
 export type Bindings = {
   fs: FsBinding;

@@ -20,6 +20,9 @@ const isFormerRun = !isDenied && "ADRIFT_FORMER_TIME" in process.env;
 /** Programs that only start the real one. A server's command may also be that of a package, so these are listed. */
 const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dotenv-cli|env-cmd|npm-run-all2?)[\\/]/;
 
+// See `withoutCertificates`.
+if (!isDenied && "ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
+
 // Worker threads need real time, since loaders such as tsx run in one.
 if (!isDenied && "ADRIFT_REAL_TIME" in process.env) watchFilesOnly();
 else if (isMainThread && !isDenied && !isTool()) {
@@ -73,6 +76,7 @@ function readsFromBench() {
 }
 
 function install() {
+  require("./module-cache.cjs").useModuleCache();
   const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle() : null;
   if (obstacle !== null) return require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
   // Timers come first, because `node:net` keeps those that it finds when it is loaded.

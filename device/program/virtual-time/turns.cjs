@@ -11,6 +11,7 @@ const bench = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
 const { inbox } = require("./inbox.cjs");
 const { intercept } = require("./intercept.cjs");
+const { storeModuleCache } = require("./module-cache.cjs");
 const { checkPatience, checkResources, renewPatience } = require("./outside.cjs");
 const { pipe } = require("./pipe.cjs");
 const { dispatch, hasLiveSockets, hasUsedSockets } = require("./sockets/open-sockets.cjs");
@@ -149,6 +150,7 @@ function takeActions() {
 
 /** @type {(wakeMs: number | null) => void} Ends the open turn, if there is one, and blocks until the next. */
 function awaitTurn(wakeMs) {
+  if (phase === "loading") storeModuleCache();
   const awaits = agenda.pendingOperations > 0 || undefined;
   bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, awaits });
   phase = "inTurns";

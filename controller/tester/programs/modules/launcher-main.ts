@@ -12,8 +12,6 @@ import { installHooks } from "./hooks/install.ts";
 const virtualTime: { post(line: string): void } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
 // Child processes do not inherit the descriptor.
 delete process.env["ADRIFT_OUTPUT"];
-// See `withoutCertificates`.
-if ("ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
 
 const project: CompiledProject = JSON.parse(readFileSync(join(__dirname, projectFile), "utf8"));
 const hooksInstalled = installHooks(project, process.cwd(), async () => pathToFileURL(join(__dirname, hooksFile)).href);

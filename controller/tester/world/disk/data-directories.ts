@@ -29,6 +29,8 @@ export type FileFindings = {
   readonly outsideChanges?: readonly string[];
 };
 
+type Borrowed = { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number };
+
 const tooManyUses =
   "The nodes have used files outside the project too often to check whether they share data. Use a lower --rate or --time-limit.";
 
@@ -38,7 +40,7 @@ export class DataDirectories {
   readonly #isWatched: boolean;
   readonly #byNode = new Map<string, DataDirectory>();
   /** `null` until a process needs it, and after the end. */
-  #borrowed: { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number } | null = null;
+  #borrowed: Borrowed | null = null;
   /** How many processes were started. */
   #starts = 0;
   readonly #openFiles: (OpenFile & { readonly node: string })[] = [];
@@ -56,7 +58,7 @@ export class DataDirectories {
 
   /** The command for one start of a node, in its copy of the project. @throws {UserError} if that cannot be made */
   commandFor(node: string, command: ProgramCommand): ProgramCommand {
-    const { folder, set } = explainingErrors(command, () => this.#folderOf(node, command));
+    const { folder, set, from } = explainingErrors(command, () => this.#folderOf(node, command));
     if (!this.#byNode.has(node)) this.#byNode.set(node, new DataDirectory(folder.data, folder));
     if (command.isConfined === true) return command;
     this.#starts += 1;
@@ -65,6 +67,8 @@ export class DataDirectories {
       node,
       start: this.#starts,
       journal: journalOf(set),
+      // No check of the files follows a folder of this name.
+      moduleCache: join(from.path, "node-compile-cache"),
       data: folder.data,
       project: top,
       copyRoot: root,
@@ -112,7 +116,7 @@ export class DataDirectories {
     this.#giveBack(wasIdle);
   }
 
-  #folderOf(node: string, command: ProgramCommand): { readonly folder: NodeFolder; readonly set: FolderSet } {
+  #folderOf(node: string, command: ProgramCommand): Borrowed & { readonly folder: NodeFolder } {
     if (this.#borrowed === null) {
       const from = TestFolders.of(this.#cleanup, command);
       this.#borrowed = { from, set: from.borrow(), atMs: Date.now() };
@@ -120,7 +124,7 @@ export class DataDirectories {
     const { from, set } = this.#borrowed;
     const folder = set.byNode.get(node) ?? new NodeFolder(from.snapshot, join(set.path, node));
     set.byNode.set(node, folder);
-    return { folder, set };
+    return { ...this.#borrowed, folder };
   }
 
   /** Returns what the nodes have written. If a dying process prevents a removal, the cleanup process does it in the end. */

@@ -6,10 +6,7 @@
 
 /** @import { OutsideUse } from "../../protocol/files.ts" */
 const { openSync, statSync, writeSync } = require("node:fs");
-const { absolutePath, isPath, isWithin, layout, withoutLinks } = require("./layout.cjs");
-
-/** Installed code, which is most of what a program reads. */
-const packageCode = /[\\/]node_modules[\\/].*(?:\.[cm]?[jt]sx?|\.node|\.map|package\.json)$/;
+const { absolutePath, isPath, isWithin, layout, packageCode, withoutLinks } = require("./layout.cjs");
 
 /** @type {number | null} */
 let descriptor = null;

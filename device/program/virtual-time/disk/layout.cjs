@@ -10,6 +10,12 @@ const { isUint8Array } = require("node:util").types;
 /** @type {FileLayout | null} `null` for a confined program. */
 const layout = JSON.parse(process.env["ADRIFT_FILES"] ?? "null");
 
+/** Installed code, which is most of what a program reads. */
+const packageCode = /[\\/]node_modules[\\/].*(?:\.[cm]?[jt]sx?|\.node|\.map|package\.json)$/;
+
+/** An absolute path in which `resolve` would change nothing. Loading a framework passes a thousand of them. */
+const resolvedPath = /^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/;
+
 /** Set while `withoutLinks` calls the system, since that call is intercepted too. */
 let isResolving = false;
 
@@ -20,6 +26,7 @@ function isPath(given) {
 
 /** @type {(given: unknown) => string} */
 function absolutePath(given) {
+  if (sep === "/" && typeof given === "string" && resolvedPath.test(given)) return given;
   if (given instanceof URL) return fileURLToPath(given);
   // `String` would list the numbers of a plain `Uint8Array`.
   const text = String(isUint8Array(given) ? Buffer.from(given.buffer, given.byteOffset, given.length) : given);
@@ -55,4 +62,4 @@ function redirected(given) {
   return String(given).endsWith(sep) ? copy + sep : copy;
 }
 
-module.exports = { absolutePath, isPath, isWithin, layout, redirected, withoutLinks };
+module.exports = { absolutePath, isPath, isWithin, layout, packageCode, redirected, withoutLinks };

@@ -19,8 +19,9 @@ const shares = { cut: 1 / 8, delayed: 1 / 16 };
 /** The size of Node's reads. */
 const readBytesMax = 64 << 10;
 
+const [uvMajor = 0, uvMinor = 0] = process.versions.uv.split(".").map(Number);
 /** Before 1.52, libuv takes a short read from a broken connection for the end of the stream, and never reports the error. */
-const hidesErrorAfterData = process.versions.uv.localeCompare("1.52", "en", { numeric: true }) < 0;
+const hidesErrorAfterData = uvMajor === 1 && uvMinor < 52;
 
 class StreamReader {
   bytesRead = 0;

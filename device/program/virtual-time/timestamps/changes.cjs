@@ -16,7 +16,7 @@ const { ledger } = require("./ledger.cjs");
 const fieldsOf = { inode: ["ctime"], content: ["ctime", "mtime"], birth: ["ctime", "mtime", "birthtime"] };
 
 /** Whether loaders write their caches depends on earlier runs, and must not affect the timestamps of other files. */
-const caches = /[\\/](node_modules[\\/]\.cache|tsx-[^\\/]+)([\\/]|$)/;
+const caches = /[\\/](node_modules[\\/]\.cache|tsx-[^\\/]+|node-compile-cache)([\\/]|$)/;
 
 /** The changes of one millisecond are a microsecond apart. With more of them, a `Date` would round up to the next. */
 const microsecondsMax = 499;
