@@ -23,7 +23,8 @@ export type JsonNumber = number | ExactNumber;
 
 /** Matches texts too, so that digits within them are skipped. */
 const textsAndNumbers = /"[^"\\]*(?:\\.[^"\\]*)*"|-?\d[\d.eE+-]*/g;
-const mayBeInexact = /\d{16}|\d[.eE]/;
+/** Looks only where a value can begin, since base64 is full of such digits. */
+const mayBeInexact = /(?:^|[:,[])\s*-?(?:\d{16}|\d+[.eE])/;
 const wholeNumber = /^-?\d+$/;
 
 /** Like `JSON.parse`, but returns an `ExactNumber` for each number that needs one. */

@@ -102,16 +102,21 @@ export class RunDriver {
    */
   async drive(): Promise<void> {
     const { run } = this;
+    // Ends each wait in time for the watcher. A timeout for each turn would cost more.
+    const ticker = setInterval(() => this.#continue(), watchEveryMs);
     try {
       while (!run.load.isOver && !this.interrupted) {
         const isWaiting = !this.#runWorld();
         if (this.#failure !== null) throw this.#failure;
         run.examine();
         if (run.load.isOver) return;
-        if (this.#isRealTime || isWaiting) await this.#wait(isWaiting);
+        if (isWaiting) await this.#waitForProgram();
+        else if (this.#isRealTime) await this.#waitForEvent();
+        // Also lets the hosts' microtasks run after each slice.
         await this.#watch();
       }
     } finally {
+      clearInterval(ticker);
       this.#stopWatching();
       for (const node of run.nodes) run.world.crash(node);
       if (this.interrupted) run.giveUp();
@@ -152,11 +157,17 @@ export class RunDriver {
     this.#continue();
   }
 
-  /** Waits for a program or, in real time, for the next event. The wait is short, so that the watcher can interrupt. */
-  async #wait(isForProgram: boolean): Promise<void> {
+  #waitForProgram(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#continue = resolve;
+    });
+  }
+
+  /** In real time, waits until the next event is due, or a program has acted. */
+  async #waitForEvent(): Promise<void> {
     await new Promise<void>((resolve) => {
       this.#continue = resolve;
-      const waitUs = isForProgram ? watchEveryMs * 1_000 : this.run.world.queue.nextUs - this.#untilUs();
+      const waitUs = this.run.world.queue.nextUs - this.#untilUs();
       if (waitUs <= shortWaitUs) setImmediate(resolve);
       else this.#timer = setTimeout(resolve, Math.min(Math.ceil(waitUs / 1_000), watchEveryMs));
     });

@@ -19,7 +19,9 @@ function intercept(owner, name, handle) {
   const methods = /** @type {Record<Name, (...args: Args) => Result>} */ (owner);
   if (typeof methods[name] !== "function") return;
   methods[name] = new Proxy(methods[name], {
-    apply: (original, self, /** @type {Args} */ args) => handle(original.bind(self), args, self),
+    // `bind` is slow if the original is a proxy too.
+    apply: (original, self, /** @type {Args} */ args) =>
+      handle((...given) => Reflect.apply(original, self, given), args, self),
   });
 }
 

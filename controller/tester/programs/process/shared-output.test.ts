@@ -12,9 +12,11 @@ test.each([
   const pairs = Array.from(bytes, (_, at) => [bytes.subarray(0, at), bytes.subarray(at)]);
   for (const pieces of [...pairs, Array.from(bytes, (byte) => Buffer.of(byte))]) {
     const source = new PassThrough();
-    const { messages, log } = splitOutput(source);
+    const messages: string[] = [];
+    const log = splitOutput(source, (piece) => messages.push(piece));
     for (const piece of pieces) await new Promise((resolve) => source.write(piece, resolve));
     source.end();
-    expect(await Promise.all([text(messages), text(log)])).toEqual(expected);
+    const logged = await text(log);
+    expect([messages.join(""), logged]).toEqual(expected);
   }
 });

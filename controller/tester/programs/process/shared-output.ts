@@ -5,9 +5,9 @@ import { PassThrough, type Readable } from "node:stream";
 /** Begins each line of the preload, even within a line of the log. */
 const mark = "\0adrift\0";
 
-/** Both streams end with `output`. */
-export function splitOutput(output: Readable): { readonly messages: Readable; readonly log: Readable } {
-  const [messages, log] = [new PassThrough(), new PassThrough()];
+/** Returns the log, which ends with `output`. `onMessages` gets the other text in pieces, with its line ends. */
+export function splitOutput(output: Readable, onMessages: (text: string) => void): Readable {
+  const log = new PassThrough();
   let isInMessage = false;
   /** The end of the text so far, if it may be the beginning of a mark. */
   let held = "";
@@ -17,18 +17,17 @@ export function splitOutput(output: Readable): { readonly messages: Readable; re
     while (text !== "") {
       const end = text.indexOf(isInMessage ? "\n" : mark);
       if (end === -1) break;
-      if (isInMessage) messages.write(text.slice(0, end + 1));
+      if (isInMessage) onMessages(text.slice(0, end + 1));
       else if (end > 0) log.write(text.slice(0, end));
       text = text.slice(end + (isInMessage ? 1 : mark.length));
       isInMessage = !isInMessage;
     }
     const last = text.slice(text.lastIndexOf("\0"));
     if (!isInMessage && mark.startsWith(last)) held = last;
-    if (text.length > held.length) (isInMessage ? messages : log).write(text.slice(0, text.length - held.length));
+    if (text.length === held.length) return;
+    if (isInMessage) onMessages(text);
+    else log.write(text.slice(0, text.length - held.length));
   });
-  output.once("close", () => {
-    messages.end();
-    log.end(held);
-  });
-  return { messages, log };
+  output.once("close", () => log.end(held));
+  return log;
 }

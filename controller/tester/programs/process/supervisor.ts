@@ -52,6 +52,7 @@ export class Supervisor {
   isHeldUp = false;
   readonly #name: string;
   readonly #child: ChildProcess;
+  /** `null` for a server, whose messages share a stream with its log. */
   readonly #messages: Readable | null;
   readonly #wrappers: number;
   readonly #listener: ProcessListener;
@@ -102,16 +103,17 @@ export class Supervisor {
     const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
     this.#child = child;
     if (child.pid !== undefined) cleanup.watch(child.pid);
-    const shared = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout) : null;
-    const messages = shared?.messages ?? child.stdio[descriptor];
-    this.#messages = messages instanceof Readable ? messages : null;
-    const logs = [child.stderr, ownsOutput ? child.stdout : (shared?.log ?? null)].filter((stream) => stream !== null);
+    const read = (text: string) => this.#read(text);
+    const serverLog = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout, read) : null;
+    const messages = child.stdio[descriptor];
+    this.#messages = serverLog === null && messages instanceof Readable ? messages : null;
+    const logs = [child.stderr, ownsOutput ? child.stdout : serverLog].filter((stream) => stream !== null);
     for (const stream of logs) {
       const input = stream.pipe(breakingLongLines((text) => withUsersPaths(text, command)));
       log.follow(null, input);
       createInterface({ input }).on("line", (line) => this.#noteLogLine(line, stream === child.stderr));
     }
-    this.#messages?.setEncoding("utf8").on("data", (text: string) => this.#read(text));
+    this.#messages?.setEncoding("utf8").on("data", read);
     // The "exit" handler below reports that the process has exited.
     child.stdin?.on("error", () => undefined);
     child.once("error", ({ message, code }: NodeJS.ErrnoException) =>
@@ -171,7 +173,7 @@ export class Supervisor {
     for (const daemon of daemons) orElse(() => process.kill(daemon, "SIGKILL"), false);
     if (pid !== undefined) this.#cleanup.forget(pid);
     stdin?.destroy();
-    if (this.#command.isServer !== true) this.#messages?.destroy();
+    this.#messages?.destroy();
     // The log still needs the last lines.
     setTimeout(() => {
       for (const stream of [stdout, stderr]) stream?.destroy();
@@ -190,7 +192,7 @@ export class Supervisor {
     this.#rest = lines.pop() ?? "";
     if (lines.length > 0) this.#lineBreakLimit = null;
     if (this.#rest !== "") this.#lineBreakLimit ??= new TimeLimit(forLineBreak);
-    for (const line of lines.flatMap(messagesIn)) if (!this.#isOver) this.#listener.onLine(line);
+    for (const line of lines) for (const message of messagesIn(line)) if (!this.#isOver) this.#listener.onLine(message);
     if (this.#rest.length > lineLengthMax) {
       const text = `${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`;
       this.#fail(new NodeFailure(text));

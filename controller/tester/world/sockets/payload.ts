@@ -14,7 +14,7 @@ export function bytesOf(data: string): Uint8Array {
 
 /** The string of these bytes. */
 export function dataOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => String.fromCharCode(byte)).join("");
+  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
 }
 
 /** The fields that show a payload in a message: as JSON or text under this name, and otherwise only its size. */

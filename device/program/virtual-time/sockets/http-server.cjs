@@ -8,6 +8,7 @@ const { intercept } = require("../intercept.cjs");
 /** @type {WeakMap<object, number>} For each parser: when its connection opened, or its latest request began. */
 const startsMs = new WeakMap();
 let isInstalled = false;
+let lastDate = { second: Number.NaN, text: "" };
 
 /** @param {object} handle That of a connection which the program has just accepted. Has no effect unless it speaks HTTP. */
 function adaptHttpServer(handle) {
@@ -54,9 +55,16 @@ function storeHeaderWithDate(store, args, message) {
     message.sendDate = true;
   }
   // Node's own place for it is before the headers that it adds itself.
-  const date = `\r\nDate: ${new Date().toUTCString()}`;
+  const date = `\r\nDate: ${currentDate()}`;
   if (!/\r\ndate:/i.test(message._header))
     message._header = message._header.replace(/(?=\r\n(?:Connection: |\r\n$))/, date);
+}
+
+/** Like Node, formats it only once a second. */
+function currentDate() {
+  const second = Math.floor(Date.now() / 1_000);
+  if (second !== lastDate.second) lastDate = { second, text: new Date(1_000 * second).toUTCString() };
+  return lastDate.text;
 }
 
 /**

@@ -9,8 +9,10 @@ const { intercept } = require("../intercept.cjs");
 /** Swaps Node's timer for a virtual one, which Node then refreshes and clears as its own. */
 function replaceSocketTimers() {
   const { setTimeout, clearTimeout } = timers;
+  /** @type {symbol | undefined} Where a socket keeps its timer. */
+  let slot;
   intercept(/** @type {net.Socket & TimedSocket} */ (net.Socket.prototype), "setTimeout", (start, args, socket) => {
-    const slot = Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
+    slot ??= Object.getOwnPropertySymbols(socket).find(({ description }) => description === "timeout");
     start(...args);
     if (slot === undefined) return socket;
     const real = socket[slot];
