@@ -9,6 +9,7 @@ import { Budget, type CheckClock, type CheckLimits, limitsFor } from "../lineari
 import { checkInRounds } from "../linearizability/keys.ts";
 import { checkQueue } from "../queue/check.ts";
 import { isFifoQueue } from "../queue/model.ts";
+import type { DeadEnd } from "../workloads/calls.ts";
 import { type TimedCall, timeCalls } from "./calls.ts";
 import { explainDeadEnd } from "./dead-end.ts";
 import { GuardedModel, requireModel } from "./guarded-model.ts";
@@ -64,8 +65,18 @@ export type AssertionOptions = ModelCheckOptions & {
 export function checkModel<State, Input, Output>(
   model: Model<State, Input, Output>,
   calls: readonly Call<Input, Output>[],
-  { timeLimitMs, limits, nowMs = () => performance.now(), lines }: ModelCheckOptions = {},
+  options: ModelCheckOptions = {},
 ): ModelVerdict<Input, Output> {
+  const { deadEnd: _, ...verdict } = checkWithDeadEnd(model, calls, options);
+  return verdict;
+}
+
+/** Like `checkModel`, with a field that the library does not publish. It is missing if the check needed no search. */
+export function checkWithDeadEnd<State, Input, Output>(
+  model: Model<State, Input, Output>,
+  calls: readonly Call<Input, Output>[],
+  { timeLimitMs, limits, nowMs = () => performance.now(), lines }: ModelCheckOptions,
+): ModelVerdict<Input, Output> & { readonly deadEnd: DeadEnd | undefined } {
   requireModel(model);
   if (!Array.isArray(calls)) throw new TypeError("The calls must be an array, such as recorder.calls.");
   if (!((timeLimitMs ?? 1) > 0)) throw new RangeError("timeLimitMs must be a number above 0.");
@@ -78,12 +89,13 @@ export function checkModel<State, Input, Output>(
   const results = checkInRounds(parts, budget, (part) => check(guarded, part, budget));
   const outcomes = countOutcomes(timed);
   const combined = outcomes.ok === 0 ? noEvidence : combine(results, outcomes.ok, budget);
-  const { verdict, reason, diagram = "", shown = [], order = [] } = combined;
+  const { verdict, reason, diagram = "", shown = [], order = [], deadEnd } = combined;
   const caveats = verdict === "valid" && overlapsOwn ? [coarseClock] : [];
   return {
     verdict,
     reason: [reason, ...caveats, ...describeUnanswered(guarded, timed, calls)].join(" "),
     diagram,
+    deadEnd,
     operations: shown.flatMap(({ index }) => calls[index] ?? []),
     order: order.flatMap(({ index }) => calls[index] ?? []),
     statistics: {
@@ -121,6 +133,7 @@ type PartVerdict = {
   readonly verdict: VerdictName;
   readonly reason: string;
   readonly diagram?: string;
+  readonly deadEnd?: DeadEnd;
   /** Replaces the usual advice for `unknown`. */
   readonly advice?: string;
   readonly shown?: readonly { readonly index: number }[];

@@ -3,6 +3,7 @@
 import { alignedRows, count } from "../../base/words.ts";
 import { barsOf } from "../explain.ts";
 import { excerpt } from "../history/history.ts";
+import type { DeadEnd } from "../workloads/calls.ts";
 import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
 import { isPlain } from "./data.ts";
@@ -11,6 +12,13 @@ import type { GuardedModel, KeyedState } from "./guarded-model.ts";
 import type { Orders } from "./orders.ts";
 import { relevantPlaces } from "./relevant-calls.ts";
 import type { Placed } from "./replay.ts";
+
+type Explanation<Input, Output> = {
+  readonly reason: string;
+  readonly diagram: string;
+  readonly shown: readonly TimedCall<Input, Output>[];
+  readonly deadEnd: DeadEnd;
+};
 
 const placedMax = 5;
 const blockedMax = 4;
@@ -32,7 +40,7 @@ export function explainDeadEnd<State, Input, Output>(
   model: GuardedModel<State, Input, Output>,
   { farthest, farthestStates, unanswered, possibleKinds }: Orders<State, Input, Output>,
   order: readonly Placed<State, Input, Output>[],
-): { readonly reason: string; readonly diagram: string; readonly shown: readonly TimedCall<Input, Output>[] } {
+): Explanation<Input, Output> {
   const words = (call: TimedCall<Input, Output>, answer: string): string =>
     `${excerpt(model.describe(call), 60)}${answer === "" ? "" : ` → ${answer}`}`;
   const [due] = farthest.open;
@@ -72,10 +80,18 @@ export function explainDeadEnd<State, Input, Output>(
       ? `No call can come first (✗) in the initial state ${excerpt(model.initial.text ?? model.initial.key)}:`
       : `The ${isShort ? "end of" : "calls that matter in"} the longest such order, and the calls that cannot follow it (✗):`;
   const hidden = farthest.open.length - blockedMax;
+  const allowed = [...new Set(right)];
   return {
     reason: sentences.filter(Boolean).join(" "),
     diagram: [heading, ...linesOf(rows), ...(hidden > 0 ? [`… and ${count(hidden, "more call")}`] : [])].join("\n"),
     shown: rows.map(({ call }) => call),
+    deadEnd: {
+      wrong: placed.length,
+      got: answerText(due),
+      expected: allowed.slice(0, answersMax).map((answer) => answerText(due, answer)),
+      moreExpected: Math.max(0, allowed.length - answersMax),
+      notes: rows.map(({ note }) => note),
+    },
   };
 }
 

@@ -34,10 +34,24 @@ export type Judged = {
   readonly calls: readonly Call[];
   /** For a user's model: a picture of where every order of the calls ends, as lines of text. */
   readonly diagram?: string;
+  /** For a user's model: the wrong answer as data. Its places are those in `calls`. */
+  readonly deadEnd?: DeadEnd;
   /** The element or record concerned, by which the messages that carried it can be found. */
   readonly about?: unknown;
   /** Set if only the final answers are at fault, and more time might have put them right. */
   readonly isOverdue?: true;
+};
+
+/** The answer that no order of the calls gets past. Answers are texts as in the checker's picture, but whole. */
+export type DeadEnd = {
+  /** The place, among the calls in the picture, of the call with that answer. */
+  readonly wrong: number;
+  readonly got: string;
+  /** The first answers that the model allows instead, and how many further ones there are. */
+  readonly expected: readonly string[];
+  readonly moreExpected: number;
+  /** For each call in the picture: the model's state after it, or what the model expected of it. */
+  readonly notes: readonly string[];
 };
 
 /** A promise that holds. */

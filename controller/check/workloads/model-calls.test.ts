@@ -70,3 +70,14 @@ test.each<[string, Step, Body]>([
 ])("a model that does not fit gives no verdict: %s", (reason, get, answer) => {
   expect(judge(get, answer)).toMatchObject({ verdict: "unknown", reason: expect.stringContaining(reason) });
 });
+
+test("given a wrong answer, then the promise has it and the first allowed ones as whole texts", () => {
+  const long = "x".repeat(100);
+  const anyOfSix: Step = (state) => [1, 2, 3, 4, 5, 6].map((number) => ({ state, output: long + number }));
+  expect(judge(anyOfSix, { value: long }).deadEnd).toMatchObject({
+    wrong: 1,
+    got: `"${long}"`,
+    expected: [1, 2, 3, 4].map((number) => `"${long}${number}"`),
+    moreExpected: 2,
+  });
+});

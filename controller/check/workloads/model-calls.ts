@@ -1,7 +1,7 @@
 /** Judges the calls of `adrift test --model` by the user's model. */
 
 import type { Body } from "../../../device/node/message.ts";
-import { checkModel } from "../own-model/check-model.ts";
+import { checkWithDeadEnd } from "../own-model/check-model.ts";
 import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
 import { isHttpRequest, isHttpResponse, responseOf } from "./http-calls.ts";
@@ -15,12 +15,17 @@ export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[]
   const converted = withOneIntegerType(calls.map(modelCallOf));
   const originals = new Map(converted.map((call, at) => [call, calls[at]]));
   const limits = stepsMax === undefined ? {} : { configurationsMax: stepsMax };
-  const { verdict, reason, diagram, operations } = checkModel(model, converted, { limits });
+  const { verdict, reason, diagram, operations, deadEnd } = checkWithDeadEnd(model, converted, { limits });
   if (verdict !== "invalid") return { name, verdict, reason, calls: [] };
   const misfit = findMisfit(model, converted, operations);
   if (misfit !== null) return { name, verdict: "unknown", reason: misfit, calls: [], diagram };
   const shown = operations.flatMap((call) => originals.get(call) ?? []);
-  return { ...broken(name, reason, shown), diagram };
+  const judged = { ...broken(name, reason, shown), diagram };
+  if (deadEnd === undefined) return judged;
+  // The picture has the model's order, and the promise that of time.
+  const places = judged.calls.map((call) => shown.indexOf(call));
+  const notes = places.map((place) => deadEnd.notes[place] ?? "");
+  return { ...judged, deadEnd: { ...deadEnd, wrong: places.indexOf(deadEnd.wrong), notes } };
 }
 
 /** A call as a model sees it. It shares no object with the original. */

@@ -13,12 +13,13 @@ export function testDocument(reported: ReportedRun) {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
     hangingRequests: judged.hangingRequests ?? null,
-    promises: judged.promises.map(({ name, verdict, reason, calls, diagram }) => ({
+    promises: judged.promises.map(({ name, verdict, reason, calls, diagram, deadEnd }) => ({
       name,
       verdict,
       reason,
       calls,
       diagram,
+      deadEnd,
     })),
     failure: result.failure && { message: result.failure.message, lastErrors: result.failure.lastErrors },
     explanation: testExplanationOf(reported),
