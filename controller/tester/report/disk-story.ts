@@ -1,8 +1,11 @@
 /** Shows what a node did to its files just before the stop that probably explains a failure. */
 
 import { printable } from "../../../device/printable.ts";
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
+import type { Call } from "../../check/workloads/calls.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
+import { spanOf } from "../verdict/answers.ts";
 import type { DiskStop } from "../world/disk/node-directory.ts";
 import type { ReportedRun } from "./figures.ts";
 
@@ -12,22 +15,52 @@ export type DiskLine = { readonly atUs: number; readonly text: string; readonly 
 const stopsMax = 2;
 const fateWords = { kept: "not flushed, but kept", torn: "not flushed: TORN", lost: "not flushed: LOST" } as const;
 
-/** The stops between the first and the last call that show the failure, those that did damage first. None for a valid run. */
+/**
+ * The stops that may explain a failure, those that did damage first. None for a valid run. The stop of a node that merely took part
+ * in the calls counts only if it did damage meanwhile, and if no such stop hit a node that failed.
+ */
 export function suspectStops({ result, judged }: Pick<ReportedRun, "result" | "judged">): readonly DiskStop[] {
   const broken = judged.promises.find(({ verdict }) => verdict === "invalid");
   if (broken === undefined) return [];
   const { diskStops = [], failure, events } = result;
-  const failed = events.findLast((event) => event.kind === "fails")?.node;
-  const hasCalls = failure === null && broken.calls.length > 0;
-  const fromUs = hasCalls ? Math.min(...broken.calls.map(({ invokedAtUs }) => invokedAtUs)) : 0;
-  const toUs = hasCalls ? Math.max(...broken.calls.map(endOfWait)) : Number.POSITIVE_INFINITY;
-  const before = diskStops.filter(({ node, atUs }) => atUs <= toUs && node === (failed ?? node));
-  const between = before.filter(({ atUs }) => atUs >= fromUs);
-  // A lost write has met the first harmful stop after it. A program that fails has read what the last one left.
-  const inOrder = hasCalls && between.length > 0 ? between : before.toReversed();
-  const harmful = inOrder.filter(({ damaged, isMidUpdate }) => damaged > 0 || isMidUpdate);
-  const chosen = harmful.length > 0 ? harmful.slice(0, stopsMax) : inOrder.slice(0, 1);
+  const calls = failure === null ? broken.calls : [];
+  if (calls.length === 0) {
+    // A program that fails has read what the last stop left.
+    const failed = events.findLast((event) => event.kind === "fails")?.node;
+    return worstOf(diskStops.filter(({ node }) => node === (failed ?? node)).toReversed());
+  }
+  const { fromUs, toUs } = spanOf(calls);
+  const wrong = calls.filter((_, at) => at === (broken.deadEnd?.wrong ?? at));
+  const before = diskStops.filter(({ atUs }) => atUs <= toUs);
+  const own = before.filter(({ node }) => wrong.some((call) => call.node === node));
+  // A lost write has met the first harmful stop after it.
+  const ownBetween = own.filter(({ atUs }) => atUs >= fromUs);
+  if (ownBetween.some(isHarmful)) return worstOf(ownBetween);
+  const involved = nodesInvolved(calls, events);
+  const others = before.filter((stop) => stop.atUs >= fromUs && isHarmful(stop) && involved.has(stop.node));
+  return worstOf([others, ownBetween].find(({ length }) => length > 0) ?? own.toReversed());
+}
+
+function isHarmful({ damaged, isMidUpdate }: DiskStop): boolean {
+  return damaged > 0 || isMidUpdate;
+}
+
+/** The first harmful stops, or else the first stop. */
+function worstOf(stops: readonly DiskStop[]): readonly DiskStop[] {
+  const harmful = stops.filter(isHarmful);
+  const chosen = harmful.length > 0 ? harmful.slice(0, stopsMax) : stops.slice(0, 1);
   return chosen.toSorted((one, other) => one.atUs - other.atUs);
+}
+
+/** The nodes that got these calls, and those that they reached while they worked on them. */
+function nodesInvolved(calls: readonly Call[], events: readonly NodeEvent[]): ReadonlySet<string> {
+  const reached = events
+    .filter((event) => event.kind === "message")
+    .filter(({ lost }) => lost === null)
+    .filter(({ by, atUs }) =>
+      calls.some((call) => call.node === by && call.invokedAtUs <= atUs && atUs <= endOfWait(call)),
+    );
+  return new Set([...calls.map(({ node }) => node), ...reached.map(({ message }) => message.dest)]);
 }
 
 /** The title of a stop's story. */
