@@ -56,6 +56,8 @@ export async function bundlePage(folder) {
       page: "controller/page/tab/page.css",
       extras: "controller/page/tab/extras.css",
       stories: "controller/page/tab/stories/stories.css",
+      walkthrough: "controller/page/walkthrough/main.tsx",
+      "walkthrough-style": "controller/page/walkthrough/walkthrough.css",
       work: "controller/page/labs/store/entry.ts",
     }),
     bundle(

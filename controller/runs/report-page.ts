@@ -6,11 +6,12 @@ import { messageOf } from "../../device/errors.ts";
 import type { Shell } from "../base/shell.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { frameInReport } from "../experiment/report/page-frame.ts";
-import { readSingleFile } from "../page/single-file.ts";
+import { readSingleFile, readWalkthroughFile } from "../page/single-file.ts";
 import { openedRunOf } from "./opened-run.ts";
 import { runFiles } from "./run-folder.ts";
-import { readRunFolder } from "./stored-run.ts";
+import { readRunFolder, type StoredExperiment, type StoredTestRun } from "./stored-run.ts";
 import { openedTestRunOf } from "./tester/opened-test-run.ts";
+import { storedWalkthroughOf } from "./tester/stored-walkthrough.ts";
 
 /** Without the page, the report is still complete, so a failure is only reported. @param folder The path of the run's folder */
 export async function addPageToReport(folder: string, { err }: Pick<Shell, "err">): Promise<void> {
@@ -18,9 +19,14 @@ export async function addPageToReport(folder: string, { err }: Pick<Shell, "err"
   try {
     const stored = readRunFolder(folder, folder);
     if (stored.kind === "schedule") return;
-    const page = await readSingleFile(stored.kind === "program" ? openedTestRunOf(stored) : openedRunOf(stored));
-    replaceFile(file, frameInReport(readFileSync(file, "utf8"), page));
+    replaceFile(file, frameInReport(readFileSync(file, "utf8"), await pageOf(stored)));
   } catch (error) {
     err.write(`${file} cannot show the run interactively: ${messageOf(error)}\n`);
   }
+}
+
+function pageOf(stored: StoredExperiment | StoredTestRun): Promise<string> {
+  if (stored.kind === "experiment") return readSingleFile(openedRunOf(stored));
+  const walkthrough = storedWalkthroughOf(stored);
+  return walkthrough === null ? readSingleFile(openedTestRunOf(stored)) : readWalkthroughFile(walkthrough);
 }

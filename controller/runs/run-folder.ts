@@ -34,6 +34,7 @@ export const runFiles = {
   verdict: "verdict.json",
   report: "report.html",
   requests: "requests.json",
+  logs: "logs.jsonl",
   schedule: "schedule.json",
   transcript: "transcript.txt",
 } as const;

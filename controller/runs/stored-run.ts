@@ -145,8 +145,9 @@ export function readFrom(path: string, file: string): string {
 }
 
 /** Parses a file of a stored run. The lines are not validated. @throws {UserError} if a line is not JSON */
-export function parseLines<Line>(kept: Recorded, file: "history" | "events"): readonly Line[] {
-  const lines = kept[file].split("\n").filter((line) => line !== "");
+export function parseLines<Line>(kept: Recorded, file: "history" | "events" | "logs"): readonly Line[] {
+  const text = file === "logs" ? readLogs(kept.path) : kept[file];
+  const lines = text.split("\n").filter((line) => line !== "");
   return lines.map((line, at) => {
     try {
       return parseExact(line) as Line;
@@ -154,6 +155,11 @@ export function parseLines<Line>(kept: Recorded, file: "history" | "events"): re
       throw new UserError(`${join(kept.path, runFiles[file])}, line ${at + 1}, is not JSON. Was the file changed?`);
     }
   });
+}
+
+/** A run without log lines has no such file, and neither has one of an earlier release. */
+function readLogs(path: string): string {
+  return existsSync(join(path, runFiles.logs)) ? readFrom(path, runFiles.logs) : "";
 }
 
 const whatToGive = "Give a folder under runs/, or latest.";

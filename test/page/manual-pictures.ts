@@ -1,7 +1,7 @@
 /** Renews `docs/pictures` from the real page: `npm run page:pictures`. Needs ffmpeg. */
 
-import { execFileSync } from "node:child_process";
-import { mkdtempSync, rmSync } from "node:fs";
+import { execFileSync, spawnSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
@@ -11,6 +11,7 @@ import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import { root } from "../../site/documents.ts";
 import { button, launchBrowser, visit } from "../browser.fixture.ts";
+import { counterModel, counterServer } from "./broken-counter.fixture.ts";
 import { replaceCode } from "./editing.ts";
 
 const pictures = `${root}docs/pictures`;
@@ -30,6 +31,7 @@ try {
 
   const viewport = { width: 1_280, height: 720 };
   await photographLab(await visit(browser, `${address}labs.html#19`, [], { viewport, reducedMotion: "reduce" }));
+  await photographWalkthrough();
 } finally {
   await browser.close();
   await server.close();
@@ -73,4 +75,17 @@ async function photographLab(page: Page): Promise<void> {
   await page.locator(".right[aria-busy=false] .problem", { hasText: "TypeError" }).getByRole("button").click();
   await page.locator(".exception").waitFor();
   await page.screenshot({ path: `${pictures}/lab.png` });
+}
+
+/** Shows a service that repeats a forwarded request, which then counts twice. */
+async function photographWalkthrough(): Promise<void> {
+  writeFileSync(join(folder, "server.mjs"), counterServer);
+  writeFileSync(join(folder, "model.mjs"), counterModel());
+  const options = "--model model.mjs --node-count 3 --nemesis pause --time-limit 10 -- node server.mjs retry";
+  spawnSync(process.execPath, [`${root}bin/adrift.mjs`, "test", ...options.split(" ")], { cwd: folder });
+  const page = await visit(browser, `file://${folder}/runs/latest/report.html`, [], {
+    viewport: { width: 1_280, height: 840 },
+  });
+  await page.frameLocator("iframe").locator("canvas").waitFor();
+  await page.locator("iframe").screenshot({ path: `${pictures}/walkthrough.png` });
 }

@@ -1,7 +1,7 @@
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
 import { servePage } from "../../controller/page/server.ts";
-import { readSite } from "../../controller/page/site.ts";
+import { readSite, type Site } from "../../controller/page/site.ts";
 import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
 import { launchBrowser, visit } from "../browser.fixture.ts";
 
@@ -14,7 +14,11 @@ export function usePage(launch = launchBrowser) {
 
   /** Serves the page once more, as for a stored run, and returns its address. */
   async function serve(opened: Parameters<typeof readSite>[0]): Promise<string> {
-    const server = await servePage(await readSite(opened), 0);
+    return serveSite(await readSite(opened));
+  }
+
+  async function serveSite(site: Site): Promise<string> {
+    const server = await servePage(site, 0);
     servers.push(server);
     return `http://127.0.0.1:${server.port}/`;
   }
@@ -35,5 +39,5 @@ export function usePage(launch = launchBrowser) {
   /** The address of a place such as `#play`. */
   const addressOf = (place: string): string => new URL(place, address).href;
   const open = (place: string, options?: BrowserContextOptions) => visit(browser, addressOf(place), errors, options);
-  return { open, serve, addressOf, browser: () => browser };
+  return { open, serve, serveSite, addressOf, browser: () => browser };
 }

@@ -38,9 +38,9 @@ const finder = `async (mayScroll) => {
   const isSeen = (element) =>
     element.checkVisibility({ visibilityProperty: true }) &&
     lineage(element).map((each) => getComputedStyle(each)).every((style) => style.clipPath === "none" && style.display !== "none");
-  // The texts of guides and labs scroll inside the frame. Only their code and tables may scroll sideways.
+  // The texts of guides, labs and walkthroughs scroll inside their panes. Only their code and tables may scroll sideways.
   const isScrolledAway = (element, top, right, bottom) =>
-    element.closest(".step-frame > main:not(.told)") !== null &&
+    element.closest(".step-frame > main:not(.told), .walkthrough") !== null &&
     framesOf(element).filter((each) => getComputedStyle(each).overflowY === "auto").some((pane) => {
       const edge = pane.getBoundingClientRect();
       return top < edge.top || bottom > edge.bottom || (right > edge.right && pane.matches("pre, table, .cm-scroller"));
@@ -61,7 +61,8 @@ const finder = `async (mayScroll) => {
   for (const element of [...document.querySelectorAll("canvas")].filter(isSeen)) {
     const { x, y } = element.getBoundingClientRect();
     for (const { text, left, right, top, bottom } of element.texts.values())
-      boxes.push({ text, element, left: x + left, right: x + right, top: y + top, bottom: y + bottom });
+      if (element.closest(".walkthrough") === null || !isScrolledAway(element, y + top, x + right, y + bottom))
+        boxes.push({ text, element, left: x + left, right: x + right, top: y + top, bottom: y + bottom });
   }
   const overlap = (one, other) =>
     Math.min(one.right, other.right) - Math.max(one.left, other.left) > 1.5 &&

@@ -51,7 +51,9 @@ export type Mark = Labelled & {
   readonly row: string;
   readonly at: number;
   /** The default is `dot`. The label of `print` is a line that a program printed: too long to draw, it is only for screen readers. */
-  readonly look?: "dot" | "decision" | "timer" | "print" | "error" | "crash" | "pause" | "question";
+  readonly look?: "dot" | "decision" | "timer" | "print" | "error" | "crash" | "pause" | "question" | "step";
+  /** What a `step` shows in its circle. */
+  readonly number?: number;
 };
 
 /** A stretch that stands for events which the supplier has left out, such as `38 heartbeats`. */

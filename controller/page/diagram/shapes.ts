@@ -18,6 +18,7 @@ export const markRadii = {
   crash: 6,
   pause: 9,
   question: 10,
+  step: 10,
 } as const;
 
 /** The left and right end of a band's visible part. */
@@ -80,7 +81,7 @@ function hatch({ canvas, barHeight }: Sheet, from: number, to: number, top: numb
 }
 
 /** Draws a mark on its row. */
-export function drawMark(sheet: Sheet, { row, at, tone, look = "dot" }: Mark): void {
+export function drawMark(sheet: Sheet, { row, at, tone, look = "dot", number }: Mark): void {
   const { canvas, theme } = sheet;
   const [x, y, radius] = [sheet.x(at), yOf(sheet, row), markRadii[look]];
   const colour = tone === undefined ? theme.ink : colourOf(tone, theme);
@@ -106,6 +107,11 @@ export function drawMark(sheet: Sheet, { row, at, tone, look = "dot" }: Mark): v
       canvas.stroke();
       writeSign(sheet, "?", { x, y }, theme.ink);
       break;
+    case "step":
+      fillDisc(canvas, x, y, radius, theme.paper);
+      canvas.stroke();
+      writeSign(sheet, String(number), { x, y }, theme.ink, Number(number) < 100 ? 12 : 9);
+      break;
     case "error":
       fillDisc(canvas, x, y, radius, theme.cut);
       writeSign(sheet, "!", { x, y }, theme.paper);
@@ -122,10 +128,10 @@ export function drawMark(sheet: Sheet, { row, at, tone, look = "dot" }: Mark): v
   }
 }
 
-function writeSign({ canvas }: Sheet, sign: string, { x, y }: Point, colour: string): void {
-  canvas.font = font(14, 700);
+function writeSign({ canvas }: Sheet, sign: string, { x, y }: Point, colour: string, size = 14): void {
+  canvas.font = font(size, 700);
   canvas.fillStyle = colour;
-  canvas.fillText(sign, x - canvas.measureText(sign).width / 2, y + 5);
+  canvas.fillText(sign, x - canvas.measureText(sign).width / 2, y + Math.round(0.35 * size));
 }
 
 /** The sign of a crash, or of a loss. */

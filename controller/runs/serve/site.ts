@@ -6,13 +6,14 @@ import { parseBench } from "../../../hardware/bench.ts";
 import { type BenchChoice, findBench, unwritable } from "../../base/named-files.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import type { OpenedRun } from "../../page/film/opened.ts";
-import { readFreeExperiment, readSite, type Site } from "../../page/site.ts";
+import { readFreeExperiment, readSite, readWalkthroughPage, type Site } from "../../page/site.ts";
 import { isDrawnDifferently } from "../drawn-run.ts";
 import { openedRunOf } from "../opened-run.ts";
 import { repeat } from "../repeat.ts";
 import { runFiles } from "../run-folder.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
 import { openedTestRunOf } from "../tester/opened-test-run.ts";
+import { storedWalkthroughOf } from "../tester/stored-walkthrough.ts";
 
 /** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
 export async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {
@@ -24,6 +25,8 @@ export async function siteOf(runs: readonly string[], choice: BenchChoice, shell
       const content = readFrom(kept.path, runFiles.report);
       return new Map([["index.html", { type: "text/html; charset=utf-8", content }]]);
     }
+    const walkthrough = kept.kind === "program" && runs.length === 1 ? storedWalkthroughOf(kept) : null;
+    if (walkthrough !== null) return readWalkthroughPage(walkthrough);
     const opened = kept.kind === "program" ? openedTestRunOf(kept) : await openStored(kept, run, shell);
     if (opened === null) return null;
     stored.push(opened);

@@ -65,7 +65,7 @@ export function storeTestRun(
   inputs: TestInputs,
   shell: Shell,
 ): string | null {
-  const { events, calls, script } = finished.result;
+  const { events, calls, script, logLines = [] } = finished.result;
   const record = recordOf(finished, inputs, shell);
   const requests = script && {
     ...script,
@@ -80,7 +80,10 @@ export function storeTestRun(
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,
     verdict: testDocument(finished),
     report: renderTestReport(finished, { ...record, name: inputs.name }),
-    others: requests === undefined ? {} : { [runFiles.requests]: `${JSON.stringify(requests)}\n` },
+    others: {
+      ...(requests !== undefined && { [runFiles.requests]: `${JSON.stringify(requests)}\n` }),
+      ...(logLines.length > 0 && { [runFiles.logs]: logLines.map((line) => `${JSON.stringify(line)}\n`).join("") }),
+    },
   });
 }
 

@@ -28,10 +28,12 @@ import { logsHtml } from "./logs.ts";
 import { testPlots } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
 
+type ReportInputs = Readonly<{ name: string; startedAt: string; commandLine: string; workload?: string }>;
+
 /** Renders the page: the promises, a picture of the messages that show what went wrong, and how to run it again. */
 export function renderTestReport(
   reported: ReportedRun,
-  { name, startedAt, commandLine }: { name: string; startedAt: string; commandLine: string },
+  { name, startedAt, commandLine, workload }: ReportInputs,
 ): string {
   const { result, judged, seed, realTime, shrunk } = reported;
   const facts: readonly Row[] = [
@@ -51,14 +53,17 @@ export function renderTestReport(
   const { atUs = null, text = "" } =
     judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
   const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
-  const content = markup`${factsHtml(facts, caveatsOf(reported))}
+  // The page of a failure with a model file is its best explanation, so it comes first.
+  const isPageFirst = workload === "model" && judged.verdict === "invalid";
+  const content = markup`${isPageFirst ? trusted(framePlace) : null}
+${factsHtml(facts, caveatsOf(reported))}
 ${explanationHtml(explanation)}
 <section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
 ${stepsHtml(reported)}
 ${lastErrors(reported)}
 ${suspectStops(reported).map(diskHtml)}
-${trusted(framePlace)}
+${isPageFirst ? null : trusted(framePlace)}
 ${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(reported)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
 ${testPlots(reported)}

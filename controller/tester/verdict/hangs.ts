@@ -28,12 +28,13 @@ export function judgeHangs(result: RecordedRun, workload: Workload, stalls: Mach
     `${seconds(request.atUs)}. ${why} waited ` +
     `${Math.floor((untilUs - request.atUs) / 1_000_000)} s for it.${later} ${question} ` +
     "If such a request may wait for ever, as for a lock, export mayWait(request) from the model file.";
-  const judged = broken(hangPromise, reason, [call ?? finalCallOf(request)]);
+  const judged = broken(hangPromise, reason, [call ?? unansweredCallOf(request, true)]);
   return [stalls.explainWait(request.atUs, untilUs) ? stalls.excuse(judged) : judged];
 }
 
-function finalCallOf(request: Flight): Call {
+/** The call of a request that the history lacks. */
+export function unansweredCallOf(request: Flight, isFinal: boolean): Call {
   const { by: client, message, atUs: invokedAtUs } = request;
   const unanswered = { answer: null, outcome: "info", completedAtUs: null } as const;
-  return { client, node: message.dest, request: bodyOf(request), invokedAtUs, isFinal: true, ...unanswered };
+  return { client, node: message.dest, request: bodyOf(request), invokedAtUs, isFinal, ...unanswered };
 }

@@ -1,0 +1,47 @@
+/** The verdict in a sentence, and the wrong answer beside the expected ones. */
+
+import type { Finding, Side, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import { Diagnosis } from "../run/diagnosis.tsx";
+
+type FindingProps = Pick<Walkthrough, "verdict"> & {
+  readonly finding: Finding;
+  /** The index of the step that went wrong; -1 without one. */
+  readonly wrongAt: number;
+  go(to: number): void;
+};
+
+const kinds = { invalid: "fails", unknown: "stops", valid: "passes" } as const;
+
+export function FindingView({ finding, verdict, wrongAt, go }: FindingProps) {
+  const { headline, remarks, reasons, contrast } = finding;
+  const link = wrongAt !== -1 && (
+    <button type="button" class="quiet" onClick={() => go(wrongAt)}>
+      Step {wrongAt + 1}
+    </button>
+  );
+  return (
+    <>
+      <Diagnosis kind={kinds[verdict]} more={link} advice={reasons.map((reason) => <p>{reason}</p>)}>
+        {headline} {remarks.length > 0 && <span class="remarks">{remarks.join(" ")}</span>}
+      </Diagnosis>
+      {contrast && (
+        <div class="contrast">
+          <SideView side={contrast.got} look="got" />
+          {contrast.expected && <SideView side={contrast.expected} look="expected" />}
+        </div>
+      )}
+    </>
+  );
+}
+
+function SideView({ side: { title, texts }, look }: { readonly side: Side; readonly look: "got" | "expected" }) {
+  return (
+    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
+    <section class={look} aria-label={title} tabIndex={0}>
+      <h2>{title}</h2>
+      {texts.map((parts) => (
+        <samp>{parts.map((part, at) => (at % 2 === 1 && part !== "" ? <mark>{part}</mark> : part))}</samp>
+      ))}
+    </section>
+  );
+}

@@ -1,0 +1,76 @@
+/** The steps of a run's faults, and the periods in which they held up a node. */
+
+import { groupBy } from "../../../../device/lists.ts";
+import { cableBetween, type NodeEvent } from "../../../../sim/nodes/nodes.ts";
+import type { NodeFault } from "../../plan/faults/kinds.ts";
+import type { DiskStop } from "../../world/disk/node-directory.ts";
+import { diskLines } from "../disk-story.ts";
+import type { Period, Step, StoredRecords } from "./model.ts";
+
+/** A stop at a file operation happens during a turn, and is recorded as a fault when that has ended. */
+const stopSlackUs = 1_000;
+const endLabels: Readonly<Record<string, string>> = { crash: "restart", "power-cut": "restart", pause: "resume" };
+
+export function faultSteps(
+  { diskStops = [] }: StoredRecords,
+  faults: readonly NodeFault[],
+  nodes: readonly string[],
+): readonly Step[] {
+  return faults.flatMap((fault): Step[] => {
+    const { kind, text, endText, fromUs, toUs } = fault;
+    const from = namesIn(text).find((name) => nodes.includes(name)) ?? nodes[0] ?? "";
+    const common = { from, remarks: [], role: "cause" } as const;
+    const files = diskStops.filter((stop) => isStopOf(fault, stop)).flatMap(diskLines);
+    return [
+      { ...common, atUs: fromUs, kind: "fault", text, label: kind.replace("-cut", " cut"), files },
+      { ...common, atUs: toUs, kind: "heal", text: endText, label: endLabels[kind] ?? `${kind} ends` },
+    ];
+  });
+}
+
+/** Whether a fault has caused this stop. */
+export function isStopOf({ text, fromUs }: NodeFault, { node, atUs }: DiskStop): boolean {
+  return Math.abs(atUs - fromUs) <= stopSlackUs && namesIn(text).includes(node);
+}
+
+/** A fault is recorded as a sentence. It names nodes, or cables such as `n0-n1`. */
+function namesIn(sentence: string): readonly string[] {
+  return sentence.split(/[\s,.:]+/).flatMap((word) => [word, ...word.split("-")]);
+}
+
+export function periodsOf(events: readonly NodeEvent[], nodes: readonly string[]): readonly Period[] {
+  const changes = events.filter((event) => event.kind !== "message" && event.kind !== "report");
+  const endOf = (at: number, isEnd: (event: NodeEvent) => boolean): number | null =>
+    changes.slice(at + 1).find(isEnd)?.atUs ?? null;
+  const stops = changes.flatMap((event, at): Period[] => {
+    if (event.kind !== "dies" && event.kind !== "pauses") return [];
+    const { node, atUs: fromUs } = event;
+    const kind = event.kind === "dies" ? "down" : "paused";
+    const toUs = endOf(at, (each) => ["starts", "resumes"].includes(each.kind) && "node" in each && each.node === node);
+    // The bench ends all programs after the run.
+    return kind === "down" && toUs === null ? [] : [{ node, kind, label: kind, fromUs, toUs }];
+  });
+  const cuts = changes.flatMap((event, at) => {
+    if (event.kind !== "cut") return [];
+    const toUs = endOf(at, (each) => each.kind === "heal" && each.cable === event.cable);
+    return { ...event, toUs };
+  });
+  const together = groupBy(cuts, ({ atUs, toUs }) => `${atUs} ${toUs}`);
+  return [...stops, ...[...together.values()].flatMap((each) => cutPeriods(each, nodes))];
+}
+
+type Cut = Extract<NodeEvent, { readonly kind: "cut" }> & { readonly toUs: number | null };
+
+/** Assigns cuts of the same time to as few nodes as it easily can, so that an isolated node is the only one marked. */
+function cutPeriods(cuts: readonly Cut[], nodes: readonly string[]): readonly Period[] {
+  const peerAt = ({ cable }: Cut, node: string) => nodes.find((peer) => cableBetween(node, peer) === cable);
+  const cutsAt = (node: string) => cuts.filter((cut) => cut.cable === node || peerAt(cut, node) !== undefined);
+  const [node = ""] = nodes.toSorted((one, other) => cutsAt(other).length - cutsAt(one).length);
+  const own = cutsAt(node);
+  const [first] = own;
+  if (first === undefined) return [];
+  const peers = own.flatMap((cut) => peerAt(cut, node) ?? []).join(", ") || "all";
+  const label = first.direction === undefined ? `cut off from ${peers}` : `one-way cut with ${peers}`;
+  const rest = cuts.filter((cut) => !own.includes(cut));
+  return [{ node, kind: "cut", label, fromUs: first.atUs, toUs: first.toUs }, ...cutPeriods(rest, nodes)];
+}

@@ -1,0 +1,107 @@
+/** Puts a verdict into words for a reader who does not know the checker. */
+
+import { printableLines } from "../../../../device/printable.ts";
+import { count, grouped, listed, seconds } from "../../../base/words.ts";
+import type { Call, Judged } from "../../../check/workloads/calls.ts";
+import { isHttpRequest } from "../../../check/workloads/http-calls.ts";
+import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
+import { bodyText } from "../../verdict/body-text.ts";
+import { answerText } from "./call-steps.ts";
+import type { Choice } from "./choice.ts";
+import { markDifferences } from "./differences.ts";
+import type { Focus } from "./focus.ts";
+import type { Contrast, Finding, StoredRecords } from "./model.ts";
+import { isRuntimeFrame } from "./step-logs.ts";
+
+const requestLengthMax = 80;
+
+export function findingOf(records: StoredRecords, focus: Focus, brief: Choice): Finding {
+  const { promises, verdict } = records;
+  const deciding = promises.filter((promise) => promise.verdict === verdict);
+  const words = wordsOf(records, focus, deciding);
+  return {
+    ...words,
+    remarks: [...words.remarks, ...circumstances(records, focus, brief)],
+    reasons: deciding.map(({ name, reason }) => `${name}: ${reason}`),
+  };
+}
+
+type Words = Omit<Finding, "reasons">;
+
+function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: readonly Judged[]): Words {
+  const { kind, node, promise, endUs } = focus;
+  if (failure !== null) {
+    const lines = failure.lastErrors.filter((line) => !isRuntimeFrame(line));
+    const got = { title: `The last output of ${node}`, texts: [[printableLines(lines.join("\n"))]] };
+    const contrast = lines.length === 0 ? null : { got, expected: null };
+    return { headline: first?.reason ?? failure.message, remarks: [], contrast };
+  }
+  const [call] = focus.wrong;
+  if (call === undefined || promise === undefined) {
+    const doubt = first?.reason ?? "The run was stopped early.";
+    return { headline: verdict === "valid" ? "The model allows every answer." : doubt, remarks: [], contrast: null };
+  }
+  const request = bodyText(call.request, requestLengthMax);
+  if (kind === "answer") {
+    const contrast = contrastOf(call, promise);
+    const remarks = contrast.expected === null ? [promise.reason] : [];
+    return { headline: `${node} gave a wrong answer to ${request}`, remarks, contrast };
+  }
+  if (kind === "hang") {
+    const got = `nothing in ${seconds(endUs - call.invokedAtUs)}`;
+    const contrast = plainContrast(`${node} answered`, [got], "an answer, even if it is an error");
+    return { headline: `${node} never answered ${request}`, remarks: [], contrast };
+  }
+  const nodes = listed([...new Set(focus.wrong.map((each) => each.node))].sort());
+  const got = focus.wrong.map((each) => (each.answer === null ? "nothing" : answerText(each, each.answer)));
+  const contrast = plainContrast(`${nodes} answered`, [...new Set(got)], "a success");
+  const problem = promise.name === "recovery" ? "did not recover, and still failed" : "failed";
+  return { headline: `${nodes} ${problem} ${request}`, remarks: [promise.reason], contrast };
+}
+
+function plainContrast(title: string, got: readonly string[], expected: string): Contrast {
+  return {
+    got: { title, texts: got.map((text) => [text]) },
+    expected: { title: "Expected", texts: [[expected]] },
+  };
+}
+
+function contrastOf(call: Call, { deadEnd, diagram = "" }: Judged): Contrast {
+  // Runs of earlier releases have the expected answers only in the picture, where they may be shortened.
+  const [, pictured] = /^✗.*? {2}expected (.*?)(?: {2}|$)/m.exec(diagram) ?? [];
+  const expected = deadEnd?.expected ?? (pictured === undefined ? [] : [pictured]);
+  const got = deadEnd?.got ?? answerText(call, call.answer ?? {});
+  const [closest = got] = expected;
+  const more = deadEnd?.moreExpected ?? 0;
+  const texts = expected.map((text) => markDifferences(text, got));
+  const title = `The model expects${expected.length > 1 ? " one of these" : ""}${more > 0 ? `, or of ${grouped(more)} more` : ""}`;
+  return {
+    got: { title: `${call.node} answered`, texts: [markDifferences(got, closest)] },
+    expected: expected.length === 0 ? null : { title, texts },
+  };
+}
+
+/** What the steps cannot show, since it is the absence of something. */
+function circumstances(records: StoredRecords, focus: Focus, brief: Choice): readonly string[] {
+  const { kind, endUs } = focus;
+  const [call] = focus.wrong;
+  const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs);
+  const requests = records.calls.filter(({ isFinal, invokedAtUs }) => !isFinal && invokedAtUs <= endUs).length;
+  const shown = brief.calls.filter(({ isFinal }) => !isFinal).length;
+  const [, waited] = /repeated for ([\d.]+ s)/.exec(focus.promise?.reason ?? "") ?? [];
+  const isHttp = records.calls.some(({ request }) => isHttpRequest(request));
+  const overlaps = (one: Call) =>
+    brief.calls.some(
+      (other) => other !== one && other.invokedAtUs < endOfWait(one) && one.invokedAtUs < endOfWait(other),
+    );
+  const isRace = kind === "answer" && faults.length === 0 && brief.calls.some((one) => !one.isFinal && overlaps(one));
+  const sentences = [
+    kind === "answer" && call?.isFinal && waited && `This final read was repeated for ${waited}, and stayed wrong.`,
+    kind !== "none" && faults.length === 0 && "There was no fault.",
+    isRace && "Some requests overlap, and no order of them, one at a time, gives these answers.",
+    shown < requests && `The steps show ${shown} of ${count(requests, "request")}.`,
+    brief.faults.length < faults.length && `They omit ${count(faults.length - brief.faults.length, "fault")}.`,
+    records.time === "real" && isHttp && "In real time, the traffic between servers is not recorded.",
+  ];
+  return sentences.filter((sentence): sentence is string => Boolean(sentence));
+}

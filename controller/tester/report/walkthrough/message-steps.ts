@@ -1,0 +1,170 @@
+/** Chooses the messages between nodes that a walkthrough shows. Most are routine, such as heartbeats. */
+
+import { countLeading, groupBy } from "../../../../device/lists.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import { grouped, seconds } from "../../../base/words.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+import { isHttpResponse } from "../../../check/workloads/http-calls.ts";
+import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
+import { isClient } from "../../clients/clients.ts";
+import { spanOf } from "../../verdict/answers.ts";
+import { bodyText, flightRemark } from "../../verdict/body-text.ts";
+import { lossReasons } from "../../verdict/judge.ts";
+import { labelOf, textLengthMax } from "./call-steps.ts";
+import type { Choice } from "./choice.ts";
+import type { Focus } from "./focus.ts";
+import type { Step, StoredRecords } from "./model.ts";
+import { rareWordsOf, wordsOf } from "./rare-words.ts";
+
+/** A message and its reply, which are shown or left out together. */
+type Exchange = { readonly first: Flight; reply?: Flight };
+
+/** An exchange that stands for its repeats. */
+type Candidate = Exchange & {
+  readonly times: number;
+  readonly lastUs: number;
+  /** Whether no earlier exchange was the same. */
+  readonly isNew: boolean;
+  /** How many of its kind precede it since the last anchor; 0 for the last one too. */
+  readonly rank: number;
+};
+
+const messagesMax = { brief: 24, detailed: 1_000 };
+const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -5 };
+/** Neither a routine message during a call nor the third of its kind is worth a step by itself. */
+const briefScoreMin = 5;
+const rankPenaltyMax = 4;
+/** Fewer equal messages may be retries, whose order matters. */
+const foldedMin = 4;
+/** A node that answers first may still have to connect before it sends. */
+const afterwardsUs = 5_000;
+
+/** @param anchors The other steps. Repeats are folded only between two of them. */
+export function messageSteps(
+  records: StoredRecords,
+  focus: Focus,
+  choice: Choice,
+  anchors: readonly Step[],
+): readonly Step[] {
+  const untilUs = focus.kind === "answer" ? spanOf(focus.wrong).toUs : focus.endUs;
+  const all = records.events.filter((event) => event.kind === "message").filter(({ atUs }) => atUs <= untilUs);
+  const flights = all.filter(({ by, message }) => !isClient(by) && !isClient(message.dest));
+  const timesUs = anchors.map(({ atUs }) => atUs).sort((one, other) => one - other);
+  const scoreOf = scoring(records, focus, choice, all);
+  const ranked = candidatesOf(exchangesOf(flights), timesUs)
+    .map((candidate) => ({ candidate, score: scoreOf(candidate) }))
+    .filter(({ score }) => !choice.isBrief || score >= briefScoreMin)
+    .sort((one, other) => other.score - one.score);
+  const chosen: Step[] = [];
+  for (const { candidate } of ranked) {
+    if (chosen.length >= messagesMax[choice.isBrief ? "brief" : "detailed"]) break;
+    chosen.push(...stepsOf(candidate));
+  }
+  return chosen;
+}
+
+function exchangesOf(flights: readonly Flight[]): readonly Exchange[] {
+  const exchanges: Exchange[] = [];
+  const open = new Map<string, Exchange>();
+  for (const flight of flights) {
+    const { by, message } = flight;
+    const { dest, body } = message;
+    const route = `${body["method"]} ${body["path"]}`;
+    const request = isReply(flight) ? open.get(`${dest} ${by} ${body.in_reply_to ?? route}`) : undefined;
+    if (request !== undefined && request.reply === undefined) request.reply = flight;
+    else {
+      const exchange = { first: flight };
+      exchanges.push(exchange);
+      open.set(`${by} ${dest} ${body.msg_id ?? route}`, exchange);
+    }
+  }
+  return exchanges;
+}
+
+function candidatesOf(exchanges: readonly Exchange[], anchorsUs: readonly number[]): readonly Candidate[] {
+  const seen = new Set<string>();
+  const kindOf = ({ first }: Exchange): string => {
+    const gap = countLeading(anchorsUs, (atUs) => atUs <= first.atUs);
+    return [gap, first.by, first.message.dest, first.lost, first.message.body.type].join(" ");
+  };
+  return [...groupBy(exchanges, kindOf).values()].flatMap((ofKind) => {
+    const contents = [...groupBy(ofKind, contentOf)];
+    return contents.flatMap(([content, equal], at) => {
+      const isNew = !seen.has(content);
+      seen.add(content);
+      const rank = at === contents.length - 1 ? 0 : at;
+      const common = { isNew, rank, lastUs: equal.at(-1)?.first.atUs ?? 0 };
+      if (equal.length < foldedMin) return equal.map((exchange) => ({ ...exchange, ...common, times: 1 }));
+      return equal.slice(0, 1).map((exchange) => ({ ...exchange, ...common, times: equal.length }));
+    });
+  });
+}
+
+function contentOf({ first, reply }: Exchange): string {
+  const texts = [first, reply].map((flight) => flight && [bodyText(flight.message.body, textLengthMax), flight.lost]);
+  return JSON.stringify([first.by, first.message.dest, texts]);
+}
+
+function scoring(
+  records: StoredRecords,
+  focus: Focus,
+  { calls, faults }: Choice,
+  all: readonly Flight[],
+): (candidate: Candidate) => number {
+  const words = rareWordsOf(focus.calls, records.calls);
+  const beginUs = Math.min(spanOf(calls).fromUs, ...faults.map(({ fromUs }) => fromUs));
+  const relevant = calls.filter((call) => !call.isFinal || focus.wrong.includes(call));
+  const requests = groupBy(
+    all.filter(({ by }) => isClient(by)),
+    ({ message }) => message.dest,
+  );
+  const servesOtherCall = ({ by, atUs }: Flight): boolean => {
+    const toSender = requests.get(by) ?? [];
+    const last = toSender[countLeading(toSender, (request) => request.atUs <= atUs) - 1];
+    if (last === undefined || atUs > last.atUs + afterwardsUs) return false;
+    return !relevant.some((call) => call.node === by && isDuring(call, atUs));
+  };
+  return ({ first, reply, isNew, rank }) => {
+    const { by, message, atUs } = first;
+    const flights = reply === undefined ? [first] : [first, reply];
+    const ends = [by, message.dest];
+    const isDuringCall = relevant.some((call) => ends.includes(call.node) && isDuring(call, atUs));
+    const sharesWord = flights.some(({ message: { body } }) => wordsOf(body).some((word) => words.has(word)));
+    const score =
+      (isDuringCall && (isNew || sharesWord) ? weights.duringCall : 0) +
+      (sharesWord && atUs >= beginUs ? weights.sharesWord : 0) +
+      (flights.some(({ lost }) => lost !== null) ? weights.lost : 0) +
+      (isNew && atUs >= beginUs ? weights.isNew : 0) +
+      (ends.includes(focus.node) ? weights.atFailedNode : 0) +
+      (servesOtherCall(first) ? weights.servesOtherCall : 0);
+    return score - Math.min(rank, rankPenaltyMax);
+  };
+}
+
+function isDuring(call: Call, atUs: number): boolean {
+  return call.invokedAtUs <= atUs && atUs <= endOfWait(call) + afterwardsUs;
+}
+
+function stepsOf({ first, reply, times, lastUs }: Candidate): readonly Step[] {
+  const repeats = times === 1 ? [] : [`${grouped(times)} times, until ${seconds(lastUs)}`];
+  return [stepOf(first, repeats), ...(reply === undefined ? [] : [stepOf(reply, [])])];
+}
+
+function stepOf(flight: Flight, remarks: readonly string[]): Step {
+  const { atUs, by, message, arrivedUs, lost } = flight;
+  return {
+    atUs,
+    kind: isReply(flight) ? "reply" : "message",
+    from: by,
+    to: message.dest,
+    text: bodyText(message.body, textLengthMax),
+    label: labelOf(message.body),
+    remarks: [flightRemark(flight, ""), ...remarks].filter(Boolean),
+    ...(arrivedUs !== null && { arrivedUs }),
+    ...(arrivedUs === null && { loss: lost === null ? "it is still on its way at the end" : lossReasons[lost] }),
+  };
+}
+
+function isReply({ message: { body } }: Flight): boolean {
+  return body.in_reply_to !== undefined || isHttpResponse(body);
+}

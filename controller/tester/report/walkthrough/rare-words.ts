@@ -1,0 +1,30 @@
+/** Finds the keys and values by which other calls and messages can be related to a call, whatever the service's protocol is. */
+
+import type { Body } from "../../../../device/node/message.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+
+/** A word in more than this share of the requests, such as a route's name, relates nothing. */
+const shareMax = 0.25;
+/** In fewer requests, every word has a large share. */
+const requestsMin = 20;
+
+/** The words of these calls that few of all requests have. */
+export function rareWordsOf(calls: readonly Call[], all: readonly Call[]): ReadonlySet<string> {
+  const words = new Set(calls.flatMap(({ request, answer }) => [...wordsOf(request), ...wordsOf(answer ?? {})]));
+  if (all.length < requestsMin) return words;
+  const counts = new Map<string, number>();
+  for (const { request } of all) for (const word of wordsOf(request)) counts.set(word, (counts.get(word) ?? 0) + 1);
+  return new Set([...words].filter((word) => (counts.get(word) ?? 0) <= shareMax * all.length));
+}
+
+/** The distinct words and numbers in the values of a message. */
+export function wordsOf(body: Body): readonly string[] {
+  const values = Object.entries(body).flatMap(([field, value]) => (envelope.has(field) ? [] : leavesOf(value)));
+  return [...new Set(values.join(" ").match(/[\p{L}\p{N}_-]+/gu))];
+}
+
+const envelope = new Set(["type", "msg_id", "in_reply_to", "method", "status", "bytes", "headers"]);
+
+function leavesOf(value: unknown): readonly string[] {
+  return typeof value === "object" && value !== null ? Object.values(value).flatMap(leavesOf) : [String(value)];
+}

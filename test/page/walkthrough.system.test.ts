@@ -1,0 +1,159 @@
+/** The page of a run with a model file, for each kind of failure. */
+
+import { rmSync } from "node:fs";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import type { BrowserContextOptions, Page } from "playwright-core";
+import { describe, expect, test } from "vitest";
+import { readWalkthroughPage } from "../../controller/page/site.ts";
+import { readRunFolder } from "../../controller/runs/stored-run.ts";
+import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
+import { storedWalkthroughOf } from "../../controller/runs/tester/stored-walkthrough.ts";
+import { button, lacksBrowser } from "../browser.fixture.ts";
+import { barrierFinder } from "./barriers.ts";
+import { counterModel, counterServer } from "./broken-counter.fixture.ts";
+import { usePage } from "./page.fixture.ts";
+import { findTextFlaws, recordCanvasTexts } from "./text-flaws.ts";
+
+const laptop = { width: 1_280, height: 800 };
+/** High enough that the controls, which stick to the window's bottom, lie below all else. */
+const narrow = { width: 390, height: 4_000 };
+
+describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
+  const site = usePage();
+  const runs = createModelRuns();
+  runs.write("server.mjs", counterServer);
+
+  async function run(bug: string, options: string, model = counterModel()): Promise<void> {
+    runs.write("model.mjs", model);
+    await runs.run(`test --model model.mjs ${options} -- node server.mjs ${bug}`);
+  }
+
+  async function openLatest(options: BrowserContextOptions = {}): Promise<Page> {
+    const stored = readRunFolder("latest", runs.folder);
+    const walkthrough = stored.kind === "program" ? storedWalkthroughOf(stored) : null;
+    if (walkthrough === null) throw new Error("The run has no walkthrough.");
+    const page = await site.open("about:blank", { viewport: laptop, ...options });
+    await recordCanvasTexts(page);
+    await page.goto(await site.serveSite(await readWalkthroughPage(walkthrough)));
+    await page.locator("canvas").waitFor();
+    return page;
+  }
+
+  const textOf = async (page: Page, name: string | RegExp): Promise<string> =>
+    (await page.getByRole("region", { name }).innerText()).replaceAll(/\s+/g, " ");
+  const current = (page: Page) => page.locator("[aria-current=step]");
+  const isAt = (page: Page, step: number) => page.getByText(new RegExp(`^step ${step} of`)).waitFor();
+
+  /** Compares the boxes of all texts, also on the canvas, at the failure and at some steps before it. */
+  async function expectNoFlaws(page: Page): Promise<void> {
+    for (const size of [laptop, narrow]) {
+      await page.setViewportSize(size);
+      for (const key of ["End", "ArrowLeft", "Shift+ArrowLeft", "Shift+ArrowLeft", "Home"]) {
+        await page.keyboard.press(key);
+        expect(await findTextFlaws(page, size === narrow), `${key} at ${size.width}`).toEqual([]);
+      }
+    }
+  }
+
+  test("given a write that a power cut loses, then it opens at the wrong read, and shows the file", async () => {
+    await run("no-flush", "--node-count 1 --nemesis power-cut --time-limit 3");
+    const page = await openLatest();
+    expect(await textOf(page, "n0 answered")).toBe('n0 answered 200 {"count":0}');
+    expect(await textOf(page, /^The model expects/)).toContain('200 {"count":1}');
+    expect(await current(page).innerText()).toMatch(/n0 → c\d+ 200 \{"count":0\}/);
+    expect(await textOf(page, "Steps")).toMatch(
+      /POST.*loses its power.*to counts\.log at \d+ not flushed: LOST.*n0 starts again/,
+    );
+    await (await barrierFinder(page))("a lost write");
+    await expectNoFlaws(page);
+
+    const report = await site.open(pathToFileURL(join(runs.folder, "runs/latest/report.html")).href);
+    const frame = report.frameLocator("iframe");
+    await frame.getByRole("region", { name: "n0 answered" }).getByText('"count"').waitFor();
+    await frame.getByText("not flushed: LOST").first().waitFor();
+  });
+
+  test("given a race, then keys and clicks move through the steps, and the log follows as text", async () => {
+    await run("race", "--node-count 1 --concurrency 4 --time-limit 3");
+    const page = await openLatest({ colorScheme: "dark" });
+    await page.getByRole("status").getByText("There was no fault. Some requests overlap").waitFor();
+    await isAt(page, 5);
+    expect(await textOf(page, "Log of n0")).toMatch(/<b>no markup<\/b>( .* stored \/counters\/\d 1){2}$/);
+    await page.keyboard.press("ArrowLeft");
+    await isAt(page, 4);
+    expect((await textOf(page, "Log of n0")).match(/stored/g)).toHaveLength(1);
+    await page.getByRole("region", { name: "Steps" }).getByText("n0 starts.").click();
+    await isAt(page, 1);
+    const { width = 0 } = (await page.locator("canvas").boundingBox()) ?? {};
+    await page.locator("canvas").click({ position: { x: width - 10, y: 40 } });
+    await isAt(page, 5);
+    await page.keyboard.press("Home");
+    await button(page, "Step 5").click();
+    await isAt(page, 5);
+    await (await barrierFinder(page))("a race, in the dark");
+  });
+
+  test("given a retry that counts twice, then it has both attempts, and a row for each node and client", async () => {
+    await run("retry", "--node-count 3 --nemesis pause --time-limit 10");
+    const page = await openLatest();
+    const steps = await textOf(page, "Steps");
+    expect(steps).toMatch(/is paused.*(n\d → n0 POST \/counters\/\d).*logs no answer from n0.*\1.*n0 continues/);
+    const drawn = await page.evaluate<string[]>(
+      "[...document.querySelector('canvas').texts.values()].map((each) => each.text)",
+    );
+    expect(drawn).toEqual(expect.arrayContaining(["n0", "n1", "n2", ...new Set(steps.match(/\bc\d+\b/g))]));
+    await (await barrierFinder(page))("three nodes");
+    await expectNoFlaws(page);
+  });
+
+  test.each([
+    [
+      "throw",
+      "",
+      "The last output of n0",
+      /TypeError: Cannot read.*server\.mjs:\d+/,
+      /c\d+ → n0 \w+ \/counters\/\d [^→]*n0 fails\.$/,
+    ],
+    ["hang", "", "n0 answered", /nothing in 6\d/, /waiting for the lock.*gives up.*n0 has not answered\.$/],
+    ["no-recovery", "--nemesis crash", "n0 answered", /503 .*the lock file exists/, /200.*is killed.*restarted.*503/],
+  ])("given the bug %s, then it shows what happened, and the steps to it", async (bug, options, title, got, steps) => {
+    await run(bug, `--node-count 1 --time-limit 6 ${options}`);
+    const page = await openLatest();
+    expect(await textOf(page, title)).toMatch(got);
+    expect((await textOf(page, "Steps")).trim()).toMatch(steps);
+    await page.locator(".wrong > [aria-current=step]").waitFor();
+    await expectNoFlaws(page);
+  });
+
+  test("given long paths and bodies, and many requests at once in real time, then no text covers another", async () => {
+    const model = counterModel(`/${"a-long-segment/".repeat(12)}x`, '{ note: "word".repeat(200) }');
+    await run("race", "--node-count 1 --concurrency 30 --rate 100 --time-limit 3 --real", model);
+    const page = await openLatest();
+    expect(await current(page).innerText()).toContain('200 {"count":');
+    await expectNoFlaws(page);
+    await page.getByLabel("more steps").click();
+    await page.getByLabel("more steps").blur();
+    await expectNoFlaws(page);
+  });
+
+  test("given a run of a release that stored neither the expected answers nor the logs, then it still opens", async () => {
+    await run("race", "--node-count 1 --concurrency 4 --time-limit 3");
+    const { promises, diskStops: _, shrunkFrom: __, ...rest } = JSON.parse(runs.read("verdict.json"));
+    const former = promises.map((promise: object) => ({ ...promise, deadEnd: undefined }));
+    runs.write("runs/latest/verdict.json", JSON.stringify({ ...rest, promises: former }));
+    rmSync(join(runs.folder, "runs/latest/logs.jsonl"));
+    const page = await openLatest();
+    expect(await textOf(page, "The model expects")).toBe('The model expects 200 {"count":2}');
+    await isAt(page, 5);
+  });
+
+  test("given a valid run, then it shows the faults among some requests", async () => {
+    await run("none", "--node-count 1 --nemesis crash --time-limit 6");
+    const page = await openLatest();
+    await page.getByRole("status").getByText("The model allows every answer.").waitFor();
+    expect(await textOf(page, "Steps")).toMatch(/POST.*is killed.*starts again.*GET/);
+    await (await barrierFinder(page))("a valid run");
+    await expectNoFlaws(page);
+  });
+});
