@@ -12,6 +12,7 @@ const { defined } = require("./defined.cjs");
 const { inbox } = require("./inbox.cjs");
 const { intercept } = require("./intercept.cjs");
 const { storeModuleCache } = require("./module-cache.cjs");
+const { delayOptimizer } = require("./optimizer.cjs");
 const { checkPatience, checkResources, renewPatience } = require("./outside.cjs");
 const { pipe } = require("./pipe.cjs");
 const { dispatch, hasLiveSockets, hasUsedSockets } = require("./sockets/open-sockets.cjs");
@@ -150,7 +151,10 @@ function takeActions() {
 
 /** @type {(wakeMs: number | null) => void} Ends the open turn, if there is one, and blocks until the next. */
 function awaitTurn(wakeMs) {
-  if (phase === "loading") storeModuleCache();
+  if (phase === "loading") {
+    storeModuleCache();
+    delayOptimizer();
+  }
   const awaits = agenda.pendingOperations > 0 || undefined;
   bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, awaits });
   phase = "inTurns";
