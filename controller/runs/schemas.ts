@@ -92,7 +92,7 @@ const draw = z.object({
   faultIntervalUs: z.int().min(1),
   faults: z.array(z.custom<NodeFaultKind>(isText)),
   hasAllFaults: z.boolean(),
-  swarm: z.object({ fileStopsMax: amount }),
+  swarm: z.object({ fileStops: amount, victim: z.string().optional() }),
 });
 
 /** The content of `requests.json`. */

@@ -66,9 +66,10 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "lin-kv",
     )
     .addOption(
-      new Option("--model <file>", "test your own API: a file with a model and a request generator").conflicts(
-        notWithModels,
-      ),
+      new Option(
+        "--model <file>",
+        "test your own API with a model and a request generator: in many short runs, unless you give --runs or --time-limit",
+      ).conflicts(notWithModels),
     )
     .option("--bin <file>", "the program that runs a node; arguments for it follow after --")
     .option(
@@ -84,7 +85,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .option("--rate <number>", "requests per second, across all clients", numberFrom(0, 100_000, "/s"), 20)
     .option(
       "--nemesis <faults>",
-      `the faults to inject, separated by commas: ${nodeFaultKinds.join(", ")}, adapter:NAME. Or all, which runs 50 s of the faults that a correct majority-based system must survive`,
+      `the faults to inject, separated by commas: ${nodeFaultKinds.join(", ")}, adapter:NAME. Or all: those that a correct majority-based system must survive, by default for 50 s`,
       faultsOption,
       [],
     )

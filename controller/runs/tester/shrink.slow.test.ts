@@ -42,7 +42,9 @@ describe("given a store that forgets in a crash", () => {
   );
 
   test("then the text names the original run, and shows the fault", async () => {
-    const { out } = await runs.run("test --model model.mjs --node-count 1 --nemesis crash --runs 1 --availability 0.1 node.mjs");
+    const { out } = await runs.run(
+      "test --model model.mjs --node-count 1 --nemesis crash --runs 1 --availability 0.1 node.mjs",
+    );
     expect(out).toMatch(/Shrunk from the run with seed 1, which had \d+ requests and \d+ faults?\./);
     expect(out).toMatch(/n0 .*(killed|crash)/);
     expect(runs.read("faults.yaml")).not.toContain("availability");

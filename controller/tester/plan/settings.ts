@@ -28,11 +28,8 @@ export type RunSettings = {
   readonly faults: readonly NodeFaultKind[];
   /** `--nemesis all`: adds each survivable fault that is possible, and begins the next one as soon as the nodes have recovered. */
   readonly hasAllFaults?: boolean;
-  /**
-   * Set in a run of a series, which has only the kinds in `faults`; `hasAllFaults` then only sets their pace. Each stop at a file
-   * operation costs the start of a process, so the run has at most `fileStopsMax`.
-   */
-  readonly swarm?: { readonly fileStopsMax: number };
+  /** Set in a run of a series, which has only the kinds in `faults`. `hasAllFaults` then only sets their pace. */
+  readonly swarm?: SwarmLimits;
   /** What `all` adds from the adapters. Known only when the nodes have started. */
   readonly offeredFaults?: readonly NodeFaultKind[];
   /** Whether drawn faults always leave a majority running and connected. */
@@ -62,6 +59,14 @@ export type RunSettings = {
   readonly stageCase?: StageCase;
   /** Set if the nodes may use their boards' cables themselves. */
   readonly network?: ServerSettings | undefined;
+};
+
+/** What the faults of a run in a series are limited to. */
+export type SwarmLimits = {
+  /** About how many stops at file operations it has. Each costs the start of a process. */
+  readonly fileStops: number;
+  /** If set, faults hit no other node. A restart of another could repair their damage, as when a primary sends everything again. */
+  readonly victim?: string | undefined;
 };
 
 /** The settings that the runs of a test share. */

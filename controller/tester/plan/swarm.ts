@@ -24,56 +24,64 @@ export type SwarmBasis = {
   readonly fixed: readonly Tunable[];
   /** How long the nodes take from their start until a request succeeds. */
   readonly warmUpUs: number;
+  /** See `findHub`. */
+  readonly hub: string | null;
 };
 
 /** Idle time costs little, so all tempos have a similar number of requests, and differ in how far those are spread. */
 type Tempo = { readonly seconds: number; readonly intervalSeconds: number; readonly requests: number };
 
-const tempos = {
-  /** Requests overlap even if each takes only milliseconds. */
-  burst: { seconds: 1.5, intervalSeconds: 0.4, requests: 160 },
-  short: { seconds: 8, intervalSeconds: 2, requests: 120 },
-  /** Faults outlast leases and slow timeouts. */
-  long: { seconds: 75, intervalSeconds: 20, requests: 200 },
-} as const satisfies Record<string, Tempo>;
+/** Requests overlap even if each takes only milliseconds. */
+const burst: Tempo = { seconds: 1, intervalSeconds: 0.3, requests: 130 };
+/** Few faults, for kinds that start many processes. */
+const brief: Tempo = { seconds: 3, intervalSeconds: 1.2, requests: 90 };
+const short: Tempo = { seconds: 8, intervalSeconds: 2, requests: 100 };
+/** Faults outlast leases and slow timeouts. */
+const long: Tempo = { seconds: 70, intervalSeconds: 20, requests: 150 };
+/** Only one scene, near the end. It leaves the rest to stops at file operations. */
+const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
 
 type Profile = {
   readonly tempo: Tempo;
-  /** `null` for a run without faults. */
-  readonly kind: NodeFaultKind | null;
-  /** Whether it also draws other kinds. */
+  /** The main kind, and those that it needs for a known scene. None for a run without faults. */
+  readonly kinds: readonly NodeFaultKind[];
+  /** Whether it also draws one or two other kinds. */
   readonly isMixed?: true;
-  /** See `RunSettings.swarm`. */
-  readonly fileStopsMax?: number;
+  /** See `SwarmLimits`. */
+  readonly victim?: "hub" | "follower";
+  readonly fileStops?: number;
 };
 
-const { burst, short, long } = tempos;
-const calm: Profile = { tempo: burst, kind: null };
+const calm: Profile = { tempo: burst, kinds: [] };
 
 /** The first run is repeated, and the last ones should end together, so those are cheap. */
 const profiles: readonly Profile[] = [
-  { tempo: short, kind: "partition" },
-  { tempo: short, kind: "power-cut" },
+  { tempo: short, kinds: ["partition"] },
+  { tempo: steady, kinds: ["power-cut"], victim: "hub", fileStops: 12 },
+  { tempo: steady, kinds: ["crash"], victim: "hub", fileStops: 6 },
+  { tempo: steady, kinds: ["power-cut"], victim: "follower", fileStops: 7 },
   calm,
-  { tempo: short, kind: "pause", isMixed: true },
-  { tempo: long, kind: "partition" },
-  { tempo: short, kind: "crash", fileStopsMax: 6 },
-  { tempo: short, kind: "noise" },
-  { tempo: burst, kind: "power-cut", fileStopsMax: 10 },
-  { tempo: long, kind: "pause", isMixed: true },
-  { tempo: short, kind: "crash", isMixed: true },
-  { tempo: short, kind: "one-way", isMixed: true },
-  { tempo: short, kind: "power-cut", isMixed: true },
-  { tempo: short, kind: "clock-jump", isMixed: true },
-  { tempo: burst, kind: "partition", isMixed: true },
+  { tempo: long, kinds: ["partition"] },
+  { tempo: short, kinds: ["pause"], isMixed: true },
+  { tempo: brief, kinds: ["power-cut"] },
+  { tempo: short, kinds: ["noise"] },
+  { tempo: long, kinds: ["pause"], isMixed: true },
+  { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },
+  { tempo: short, kinds: ["clock-jump", "partition"] },
+  { tempo: short, kinds: ["one-way"], isMixed: true },
+  { tempo: burst, kinds: ["noise"], isMixed: true },
 ];
 
-/** If few kinds were asked for, their profiles repeat. */
-const runsMin = 6;
+/** If few kinds are possible, their profiles repeat, until the series has had this many nodes. */
+const repeats = { nodesMin: 18, runsMin: 6 } as const;
 /** Each costs the start of a process, and repairs what other faults have broken. */
 const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
 /** Nodes that warm up for longer than this get slower runs. */
-const usualWarmUpUs = 1_500_000;
+const usualWarmUpSeconds = 1.5;
+/** With a fixed rate, a run is as long as keeps its requests within these shares of its tempo's. */
+const requestShares = { min: 0.2, max: 10 } as const;
+/** With a fixed interval, a run has time for this many. */
+const intervalsMin = 4;
 const secondUs = 1_000_000;
 
 /** The seeds of a series, and their draws. A seed gives the same run in whichever series it is. */
@@ -81,43 +89,61 @@ export function drawSeries(basis: SwarmBasis, firstSeed: number): readonly { see
   const { settings } = basis;
   const asked = drawnKinds(settings);
   const possible = asked.filter((kind) => whyImpossible(kind, settings, true) === null);
-  const listed = profiles.filter(({ kind }) => kind === null || possible.includes(kind));
-  const unlisted = possible.filter((kind) => listed.every((profile) => profile.kind !== kind));
-  const all = [...listed, ...unlisted.map((kind): Profile => ({ tempo: short, kind, isMixed: true }))];
-  const cycle = possible.length > 0 ? all : [calm, { ...calm, tempo: short }, { ...calm, tempo: long }];
   // A run records why these did not happen.
   const impossible = asked.filter((kind) => !possible.includes(kind));
-  return Array.from({ length: Math.max(runsMin, cycle.length) }, (_, at) => {
+  const cycle = profilesFor(possible);
+  const affordable = possible.length === 0 ? 0 : Math.ceil(repeats.nodesMin / settings.bench.boards.length);
+  return Array.from({ length: Math.max(cycle.length, affordable, repeats.runsMin) }, (_, at) => {
     const seed = firstSeed + at;
     const draw = drawRun(cycle.at((seed - 1) % cycle.length) ?? calm, seed, possible, basis);
     return { seed, draw: { ...draw, faults: [...draw.faults, ...impossible] } };
   });
 }
 
+function profilesFor(possible: readonly NodeFaultKind[]): readonly Profile[] {
+  if (possible.length === 0) return [burst, short, long].map((tempo) => ({ ...calm, tempo }));
+  const listed = profiles.filter(({ kinds: [main] }) => main === undefined || possible.includes(main));
+  const unlisted = possible.filter((kind) => listed.every(({ kinds: [main] }) => main !== kind));
+  return [...listed, ...unlisted.map((kind): Profile => ({ tempo: short, kinds: [kind], isMixed: true }))];
+}
+
 function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKind[], basis: SwarmBasis): Draw {
-  const { settings, fixed, warmUpUs } = basis;
-  const { tempo, kind, isMixed, fileStopsMax = 0 } = profile;
+  const { settings, fixed } = basis;
+  const { tempo, kinds, isMixed, victim, fileStops = 0 } = profile;
   const random = createRandom(seed).fork("swarm");
-  const others = possible.filter((other) => other !== kind && !restartingKinds.includes(other));
+  const others = possible.filter((other) => !kinds.includes(other) && !restartingKinds.includes(other));
   const added = isMixed ? shuffled(others, random).slice(0, random.between(1, 3)) : [];
-  const usualIntervalUs = Math.min(
-    Math.max(1, warmUpUs / usualWarmUpUs) * tempo.intervalSeconds * secondUs,
-    Math.max(long.intervalSeconds * secondUs, warmUpUs),
+  const { seconds, intervalSeconds } = fitted(tempo, basis);
+  const rate = (tempo.requests * random.between(75, 135)) / 100 / seconds;
+  const nodes = settings.bench.boards.map(({ name }) => name);
+  const hub = basis.hub ?? nodes[0];
+  const [follower = hub] = shuffled(
+    nodes.filter((node) => node !== hub),
+    random,
   );
   const chosen = (name: Tunable, drawn: number): number => (fixed.includes(name) ? settings[name] : drawn);
-  const faultIntervalUs = chosen("faultIntervalUs", Math.round(usualIntervalUs));
-  const seconds = Math.ceil(
-    (tempo.seconds * Math.max(faultIntervalUs / secondUs, tempo.intervalSeconds)) / tempo.intervalSeconds,
-  );
-  const rate = (tempo.requests * random.between(70, 140)) / 100 / seconds;
   return {
     durationUs: seconds * secondUs,
     requestsPerSecond: chosen("requestsPerSecond", Math.ceil(rate)),
-    clientCount: chosen("clientCount", settings.bench.boards.length * random.between(2, 6)),
-    faultIntervalUs,
-    faults: kind === null ? [] : [kind, ...added],
+    clientCount: chosen("clientCount", nodes.length * random.between(2, 6)),
+    faultIntervalUs: chosen("faultIntervalUs", Math.round(intervalSeconds * secondUs)),
+    faults: [...kinds.filter((kind) => possible.includes(kind)), ...added],
     // Otherwise each fault lasts for one interval, as that option promises.
     hasAllFaults: settings.hasAllFaults === true || !fixed.includes("faultIntervalUs"),
-    swarm: { fileStopsMax },
+    swarm: { fileStops, victim: victim && { hub, follower }[victim] },
   };
+}
+
+/** Stretches a tempo to the nodes and to the fixed settings. Its `seconds` are then whole. */
+function fitted(tempo: Tempo, { settings, fixed, warmUpUs }: SwarmBasis): Tempo {
+  const { requestsPerSecond: rate, faultIntervalUs } = settings;
+  const warmUpSeconds = warmUpUs / secondUs;
+  let seconds = Math.min(tempo.seconds * Math.max(1, warmUpSeconds / usualWarmUpSeconds), long.seconds);
+  if (fixed.includes("requestsPerSecond") && rate > 0) {
+    const secondsFor = (share: number): number => (share * tempo.requests) / rate;
+    seconds = Math.min(Math.max(seconds, secondsFor(requestShares.min)), secondsFor(requestShares.max), long.seconds);
+  }
+  if (fixed.includes("faultIntervalUs")) seconds = Math.max(seconds, (intervalsMin * faultIntervalUs) / secondUs);
+  seconds = Math.ceil(Math.max(seconds, 2 * warmUpSeconds));
+  return { ...tempo, seconds, intervalSeconds: (tempo.intervalSeconds * seconds) / tempo.seconds };
 }

@@ -34,13 +34,10 @@ export async function measureBaseline(
   return servedIn(await runBaseline(settings, run));
 }
 
-/** Executes the run from which a baseline is taken. */
+/** Executes the run from which a baseline is taken. Its rate is fixed, since a failure is repeated with the rate of its own run. */
 export function runBaseline(settings: TestSettings, run: Execute): Promise<RecordedRun> {
   const { durationUs, readSampleUs, requestsPerSecondAtNode } = baseline;
-  const requestsPerSecond = Math.min(
-    settings.requestsPerSecond,
-    requestsPerSecondAtNode * settings.bench.boards.length,
-  );
+  const requestsPerSecond = requestsPerSecondAtNode * settings.bench.boards.length;
   return run({ ...withoutFaults(settings), durationUs, readSampleUs, requestsPerSecond });
 }
 

@@ -89,12 +89,11 @@ export async function executeRun(
   const result = await record(null)
     .finally(() => ledgers.remove())
     .catch((error: unknown) => {
-      data.finish(false);
+      data.finish("unknown");
       throw error;
     });
-  const { written, bypasses, sharing, outsideChanges } = data.finish(
-    program.keepsTurns && !result.interrupted && result.isCostly !== true,
-  );
+  const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
+  const { written, bypasses, sharing, outsideChanges } = data.finish(program.keepsTurns ? state : "unknown");
   return {
     ...result,
     writtenFiles: written,

@@ -6,17 +6,17 @@ import { shortened } from "../../base/words.ts";
 import type { LogLine } from "./result.ts";
 
 /** The logs of one run. */
-export type NodeLogs = readonly (readonly [path: string, content: Buffer])[];
+export type NodeLogs = readonly (readonly [name: string, content: Buffer])[];
 
 /** The logs in a folder. */
 export function readLogs(folder: string): NodeLogs {
-  return logsIn(folder).map((path) => [path, readFileSync(path)]);
+  return logsIn(folder).map((name) => [name, readFileSync(join(folder, name))]);
 }
 
 /** Leaves only these logs in a folder. */
 export function restoreLogs(folder: string, logs: NodeLogs): void {
-  for (const path of logsIn(folder)) rmSync(path);
-  for (const [path, content] of logs) writeFileSync(path, content);
+  for (const name of logsIn(folder)) rmSync(join(folder, name));
+  for (const [name, content] of logs) writeFileSync(join(folder, name), content);
 }
 
 const timed = { linesMax: 20_000, lengthMax: 1_000 } as const;
@@ -36,5 +36,5 @@ export class TimedLog {
 }
 
 function logsIn(folder: string): readonly string[] {
-  return readdirSync(folder).flatMap((file) => (/\.log(?:\.before)?$/.test(file) ? [join(folder, file)] : []));
+  return readdirSync(folder).filter((name) => /\.log(?:\.before)?$/.test(name));
 }

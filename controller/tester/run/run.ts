@@ -10,6 +10,7 @@ import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
 import { Clients } from "../clients/clients.ts";
 import { Load } from "../clients/load.ts";
+import { findHub } from "../plan/faults/hub.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { predates, type RunSettings } from "../plan/settings.ts";
@@ -250,10 +251,10 @@ export class Run {
       this.beganAtUs === null
         ? this.world.nowUs < startUsMax / 10
         : this.doneUs < durationUs && (this.disks.faults.length + 1) * this.#startUps.usualUs < durationUs / 3;
-    const isAffordable = (): boolean => this.disks.faults.length < (swarm?.fileStopsMax ?? Infinity);
     return new DrawnStops(kinds, seed, random, {
+      budget: swarm?.fileStops,
       successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
-      mayStop: (node) => isAffordable() && hasTime() && (sparesMajority !== true || isCalm(node)),
+      mayStop: (node) => node === (swarm?.victim ?? node) && hasTime() && (sparesMajority !== true || isCalm(node)),
     });
   }
 
@@ -273,6 +274,7 @@ export class Run {
     }
     const endUs = this.#faults.begin(() => ({
       leader: this.#leader,
+      findHub: this.#settings.swarm && (() => findHub(this.world.log, this.nodes)),
       startUpUs: this.#startUps.usualUs,
       successes: this.load.successes,
       writeApart: this.load.writeApart,

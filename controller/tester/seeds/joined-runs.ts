@@ -43,7 +43,9 @@ export function condense({ result, judged, seed, difference, repeats }: SeedRun,
 /** The runs as if each had followed the one before. */
 export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): JoinedRuns {
   // A fault proves nothing in a run in which the nodes have never served.
-  const served = digests.filter(({ result }) => result.calls.some(({ outcome }) => outcome === "ok"));
+  const served = digests.filter(({ result }) =>
+    result.calls.some(({ outcome, isFinal }) => outcome === "ok" && !isFinal),
+  );
   const runs = served.length === 0 ? digests : served;
   let endUs = 0;
   const results = runs.map(({ result, virtualUs }) => {

@@ -1,14 +1,15 @@
 /** The default test of a model file in virtual time: a series of short runs, on all cores. */
 
-import { cpSync, mkdtempSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { availableParallelism, tmpdir, totalmem } from "node:os";
 import { join } from "node:path";
+import { findHub } from "../plan/faults/hub.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import { drawSeries, type Tunable } from "../plan/swarm.ts";
 import type { ReportedRun } from "../report/figures.ts";
 import { runBaseline, servedIn, warmUpUsOf } from "../run/baseline-run.ts";
 import type { NodeProgram } from "../run/execute.ts";
-import { restoreLogs } from "../run/node-logs.ts";
+import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { ShrinkParts } from "../shrink/variant-runs.ts";
 import { measureRun } from "../verdict/costs.ts";
 import { TestFolders } from "../world/disk/copies/test-folders.ts";
@@ -73,7 +74,8 @@ async function planJobs({ fixed }: SeriesPlan, parts: SeriesParts): Promise<read
   const lacksWallClock = program.kind === "command" && !program.command.hasWallClock;
   const folder = mkdtempSync(join(tmpdir(), "adrift-series-"));
   tools.cleanup.remove(folder);
-  const basis = { settings: { ...settings, lacksWallClock }, fixed, warmUpUs: warmUpUsOf(calm) };
+  const hub = findHub(calm.events, calm.nodes);
+  const basis = { settings: { ...settings, lacksWallClock }, fixed, warmUpUs: warmUpUsOf(calm), hub };
   return drawSeries(basis, firstSeed).map(({ seed, draw }, place, { length }) => ({
     seed,
     draw,
@@ -134,10 +136,7 @@ async function conclude(
 /** Shrinks the run to report, and leaves its logs in the test's folder. */
 async function finish(chosen: EndedJob, run: SeedRun, runAgain: RunAgain, parts: SeriesParts): Promise<SeedRun> {
   const { job, isFromWorker } = chosen;
-  const takeLogs = (): void => {
-    restoreLogs(parts.tools.logFolder, []);
-    cpSync(job.logFolder, parts.tools.logFolder, { recursive: true });
-  };
+  const takeLogs = () => restoreLogs(parts.tools.logFolder, readLogs(job.logFolder));
   takeLogs();
   const small = await shrinkRun(run, { ...parts, settings: settingsOfJob(parts.settings, job) });
   if (small.result !== run.result || !isFromWorker || !isRepeatable(run.result)) return small;

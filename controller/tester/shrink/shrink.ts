@@ -46,6 +46,13 @@ export class Shrinker {
     yield* this.#attempt(withEarlyEnd(this.#variant));
   }
 
+  /** Tries once more without each fault. A search that was stopped early may have left some that no longer matter. */
+  *dropSingleFaults(): Shrinking {
+    for (const entry of this.#variant.drawn.toReversed()) {
+      yield* this.#attempt({ ...this.#variant, drawn: this.#variant.drawn.filter((other) => other !== entry) });
+    }
+  }
+
   /** The calls that an explanation shows often suffice, which saves most attempts. */
   *#keepShownRequests(): Shrinking {
     const { result, judged } = this.smallest;
@@ -69,8 +76,8 @@ export class Shrinker {
   *#attempt(variant: Variant): Generator<Variant, boolean, VariantRun | null> {
     const key = JSON.stringify([variant.durationUs, variant.drawn, variant.slots]);
     if (this.#tried.has(key)) return false;
-    this.#tried.add(key);
     const run = yield variant;
+    this.#tried.add(key);
     if (run === null || kindOfFailure(run.judged) !== kindOfFailure(this.smallest.judged)) return false;
     [this.smallest, this.#variant] = [run, variant];
     return true;

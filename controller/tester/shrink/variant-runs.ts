@@ -11,7 +11,7 @@ import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
-import { kindOfFailure, Shrinker } from "./shrink.ts";
+import { kindOfFailure, Shrinker, type Shrinking } from "./shrink.ts";
 import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
@@ -26,7 +26,9 @@ export type ShrinkParts = VariantParts & {
 };
 
 /** The limit is no time, so that a busy machine finds the same run. */
-const attemptsMax = { withProcesses: 60, inProcess: 1_000 } as const;
+const attemptsMax = { withProcesses: 80, inProcess: 1_000 } as const;
+/** The rest is for a last pass over the faults. */
+const searchShare = 0.8;
 /** An attempt counts once more for each so many events, and for each so many restarts. */
 const attemptSize = { events: 4_000, restarts: 8 } as const;
 /** A variant whose history is harder to check is not worth the wait. */
@@ -76,22 +78,24 @@ export async function confirmHang({ result }: VariantRun, parts: VariantParts): 
 
 async function shrink(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun> {
   const shrinker = new Shrinker(failed, parts.settings.durationUs);
+  const limit = parts.isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses;
   let attempts = 0;
-  const share = (): number => attempts / (parts.isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses);
   const watcher = {
-    onProgress: () => parts.onShrinking(share(), sizeOf(shrinker.smallest.result)),
-    isInterrupted: () => share() >= 1 || parts.tools.watcher.isInterrupted(),
+    onProgress: () => parts.onShrinking(attempts / limit, sizeOf(shrinker.smallest.result)),
+    isInterrupted: parts.tools.watcher.isInterrupted,
   };
   let kept = { run: failed, logs: readLogs(parts.tools.logFolder) };
-  const search = shrinker.search();
-  for (let next = search.next(); next.done !== true && !watcher.isInterrupted(); ) {
-    const run = await runVariant(next.value, parts, watcher);
-    // Ctrl-C within a program in this process does not reach the watcher.
-    if (run?.result.interrupted === true) break;
-    attempts += weightOf(run?.result ?? shrinker.smallest.result);
-    next = search.next(run);
-    if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts.tools.logFolder) };
-  }
+  const follow = async (search: Shrinking, untilAttempts: number): Promise<void> => {
+    for (let next = search.next(); next.done !== true && attempts < untilAttempts && !watcher.isInterrupted(); ) {
+      const run = await runVariant(next.value, parts, watcher);
+      // Ctrl-C within a program in this process does not reach the watcher.
+      attempts += run?.result.interrupted === true ? limit : weightOf(run?.result ?? shrinker.smallest.result);
+      next = search.next(run);
+      if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts.tools.logFolder) };
+    }
+  };
+  await follow(shrinker.search(), searchShare * limit);
+  await follow(shrinker.dropSingleFaults(), limit);
   restoreLogs(parts.tools.logFolder, kept.logs);
   return kept.run;
 }

@@ -58,6 +58,11 @@ export function plannedKinds(settings: TestSettings): readonly string[] {
   ];
 }
 
+/** The same fault for the leader alone. */
+function onLeader(shape: Shape): Shape {
+  return "of" in shape ? { ...shape, of: "leader" } : shape;
+}
+
 /** The plan of one run. */
 export class Nemesis implements FaultPlan {
   readonly endUs: number;
@@ -132,13 +137,14 @@ export class Nemesis implements FaultPlan {
     return null;
   }
 
-  #beginScene({ leader, startUpUs = 0 }: RunView): void {
+  #beginScene(now: RunView): void {
     // A crash loop takes about three start-ups, and must leave half of the run to other scenes.
-    this.#startUpUs = Math.min(startUpUs, this.endUs / 6);
-    const { hasAllFaults, network, faultIntervalUs } = this.#settings;
+    this.#startUpUs = Math.min(now.startUpUs ?? 0, this.endUs / 6);
+    const { hasAllFaults, network, faultIntervalUs, swarm } = this.#settings;
     const timeOf = (share: number): number => Math.min(this.#sceneUs + Math.round(share * faultIntervalUs), this.endUs);
-    const scene = this.#scenes.next().value ?? [];
-    let cast = this.#castAround(leader, this.#sceneUs);
+    const drawn = this.#scenes.next().value ?? [];
+    const scene = swarm?.victim === undefined ? drawn : drawn.map(onLeader);
+    let cast = this.#castAround(now, this.#sceneUs);
     const loopEnd = scene.findLast(({ isRepeat }) => isRepeat)?.during?.[1];
     for (const [place, shape] of scene.entries()) {
       const { kind, during: [from, to] = [0, 1], moment, keepsCast } = shape;
@@ -148,7 +154,7 @@ export class Nemesis implements FaultPlan {
       if (writesFrom !== undefined && !shape.isRepeat)
         this.#addWrites(timeOf(writesFrom), timeOf(loopEnd ?? (hasAllFaults === true ? to : from + 0.5)));
       this.#add(shape, timeOf(from), timeOf(to), (view, atUs) => {
-        if ((moment === "election" || moment === "service") && !keepsCast) cast = this.#castAround(view.leader, atUs);
+        if ((moment === "election" || moment === "service") && !keepsCast) cast = this.#castAround(view, atUs);
         noteTried(this.#tried, scene, place);
         return castFault(shape, cast);
       });
@@ -157,13 +163,13 @@ export class Nemesis implements FaultPlan {
     this.#sceneUs = timeOf(turnOf(scene, this.#settings));
   }
 
-  #castAround(known: string | null, atUs: number): Cast {
+  #castAround({ leader: known, findHub }: RunView, atUs: number): Cast {
     this.#record.leader(known, atUs);
-    const { bench, sparesMajority = false } = this.#settings;
+    const { bench, sparesMajority = false, swarm } = this.#settings;
     const random = this.#random;
     const standIn = this.#standIns.shift() ?? "";
     this.#standIns.push(standIn);
-    const leader = known ?? standIn;
+    const leader = swarm?.victim ?? known ?? findHub?.() ?? standIn;
     const followers = this.#standIns.filter((node) => node !== leader);
     const nodes = [leader, ...shuffled(followers, random)];
     this.#victim ??= leader;

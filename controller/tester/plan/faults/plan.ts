@@ -7,6 +7,8 @@ import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";
 export type RunView = {
   /** By the nodes' own reports. */
   readonly leader: string | null;
+  /** In a series: see `findHub`. */
+  readonly findHub?: (() => string | null) | undefined;
   /** How many requests have succeeded at each node. */
   readonly successes: ReadonlyMap<string, number>;
   /** How long a node usually takes from its start until it is ready. */

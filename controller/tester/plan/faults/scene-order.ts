@@ -43,7 +43,8 @@ export function* scenesInOrder(
     ...timesOf(),
   });
   if (storedFormat === 6) yield* fixedScenes(settings, kinds);
-  else if (seed === 1 && settings.swarm === undefined) yield* opening(settings, kinds, drawingOf);
+  else if (settings.swarm !== undefined) yield* swarmOpening(kinds, drawingOf);
+  else if (seed === 1) yield* opening(settings, kinds, drawingOf);
   else
     yield* onceEach(
       kinds.filter((kind) => faults.includes(kind)),
@@ -68,6 +69,14 @@ function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawin
       yield withRepeats(repeated, { kind: "crash", of: "all" }, drawing);
     } else yield [...scene, drawFollowing(repeated, drawing)];
   }
+}
+
+/** The first kind is the run's main one. It begins with the known scenes that combine it with the others, and else alone. */
+function* swarmOpening(kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
+  const main = kinds.slice(0, 1);
+  const combined = main.flatMap((kind) => scenesOf(kind, kinds)).filter(({ length }) => length > 1);
+  yield* combined.length > 0 ? combined : onceEach(main, drawingOf);
+  yield* onceEach(kinds.slice(1), drawingOf);
 }
 
 /** Even a short run should have every kind that the user has named. */

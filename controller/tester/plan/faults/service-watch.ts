@@ -9,8 +9,8 @@ import type { RunView } from "./plan.ts";
  */
 export type Awaited = "service" | "answer" | "election";
 
-/** The longest wait with all faults, in intervals. */
-const waitMax = 5;
+/** The longest wait with all faults, in intervals. A series has other runs for nodes that need longer. */
+const waitMax = { alone: 5, inSeries: 1.5 } as const;
 /** The nodes count as serving after as many successes as they had in this time before the first fault, within these bounds. */
 const serving = { us: 750_000, min: 8, max: 60 } as const;
 const recoveryUsMin = 500_000;
@@ -44,7 +44,7 @@ export class ServiceWatch {
   }
 
   mustWait(awaited: Awaited, atUs: number, view: RunView): boolean {
-    const { hasAllFaults = false, storedFormat, faultIntervalUs, durationUs } = this.#settings;
+    const { hasAllFaults = false, storedFormat, faultIntervalUs, durationUs, swarm } = this.#settings;
     const hit = storedFormat === 6 ? [] : [...this.hit.values()].flat();
     const spared = this.#nodes.filter((node) => !hit.includes(node));
     if (this.#last === null || 2 * spared.length < this.#nodes.length) return false;
@@ -57,7 +57,8 @@ export class ServiceWatch {
       election: spared.includes(view.leader ?? "") || successes >= serving.min,
     }[awaited];
     if (hasCome || atUs >= durationUs) return false;
-    const limit = hasAllFaults ? waitMax / (1 + (hit.length > 0 ? this.#missedFailovers : 0)) : 1;
+    const longest = swarm === undefined ? waitMax.alone : waitMax.inSeries;
+    const limit = hasAllFaults ? longest / (1 + (hit.length > 0 ? this.#missedFailovers : 0)) : 1;
     if (waitedUs < limit * faultIntervalUs) return true;
     if (hit.length > 0) this.#missedFailovers += 1;
     return false;

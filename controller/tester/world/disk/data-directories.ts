@@ -31,6 +31,12 @@ export type FileFindings = {
 
 type Borrowed = { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number };
 
+/**
+ * What a run's processes did when they were killed. One `in a turn` may still finish a write, so its files are not used again.
+ * In real time, a daemon may even have survived, so neither are its paths.
+ */
+export type KilledState = "idle" | "in a turn" | "unknown";
+
 const tooManyUses =
   "The nodes have used files outside the project too often to check whether they share data. Use a lower --rate or --time-limit.";
 
@@ -87,21 +93,17 @@ export class DataDirectories {
     this.#openFiles.push(...files.map((file) => ({ ...file, node })));
   }
 
-  /**
-   * Ends a run whose processes were killed.
-   *
-   * @param wereIdle Whether they were waiting for a turn. Otherwise one may still finish a write, so its folder is not used again.
-   */
-  finish(wereIdle: boolean): FileFindings {
+  /** Ends a run whose processes were killed. */
+  finish(state: KilledState): FileFindings {
     if (this.#borrowed === null) return { written: [], bypasses: [], sharing: null };
     const { from, set, atMs } = this.#borrowed;
     const uses = takeJournal(journalOf(set));
-    if (uses === null) return { written: this.#giveBack(wereIdle), bypasses: [], sharing: tooManyUses };
+    if (uses === null) return { written: this.#giveBack(state), bypasses: [], sharing: tooManyUses };
     const all = [...uses, ...usesOfOpenFiles(this.#openFiles)];
     const { sharing, bypasses } = from.outside.judgeRun(all);
     const excess = uses.some(({ use }) => use === "begin") ? null : from.snapshot.findChangedExcess(atMs);
     return {
-      written: this.#giveBack(wereIdle),
+      written: this.#giveBack(state),
       bypasses,
       sharing: sharing ?? (excess && excessSentence(excess)),
       outsideChanges: from.outside.findChanges(all),
@@ -113,7 +115,7 @@ export class DataDirectories {
     if (this.#borrowed === null) return;
     const uses = takeJournal(journalOf(this.#borrowed.set)) ?? [];
     this.#borrowed.from.outside.noteProbe(uses.map((use) => ({ ...use, start: 0 })));
-    this.#giveBack(wasIdle);
+    this.#giveBack(wasIdle ? "idle" : "unknown");
   }
 
   #folderOf(node: string, command: ProgramCommand): Borrowed & { readonly folder: NodeFolder } {
@@ -128,7 +130,7 @@ export class DataDirectories {
   }
 
   /** Returns what the nodes have written. If a dying process prevents a removal, the cleanup process does it in the end. */
-  #giveBack(isReusable: boolean): readonly WrittenFiles[] {
+  #giveBack(state: KilledState): readonly WrittenFiles[] {
     if (this.#borrowed === null) return [];
     const { from, set } = this.#borrowed;
     this.#borrowed = null;
@@ -140,8 +142,8 @@ export class DataDirectories {
       for (const { folder, changes } of used) folder.reset(changes);
       return true;
     };
-    if (isReusable && orElse(resetAll, false)) from.giveBack(set);
-    else orElse(() => removePath(set.path), undefined);
+    if (state === "idle" && orElse(resetAll, false)) from.giveBack(set);
+    else orElse(() => (state === "unknown" ? removePath(set.path) : from.renew(set)), undefined);
     return written;
   }
 }

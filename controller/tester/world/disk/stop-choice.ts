@@ -36,6 +36,8 @@ export type StopChoice = {
 
 /** What drawn stops must know of the run. */
 export type StopConditions = {
+  /** In a series: how many stops this run may have while its nodes work. Their starts get a share of that again. */
+  readonly budget?: number | undefined;
   /** How many requests have succeeded. */
   successes(): number;
   /** Whether a further node may be down now. */
@@ -49,6 +51,8 @@ const successesBetweenStops = 3;
  * writes that can tear. A tear does harm only if it hits the right bytes, so it gets more tries, at shorter distances.
  */
 const stopsMax = { repeating: 10, tearing: 18, all: 24 };
+/** The shares of a budget. The sites of a start come first, and would leave nothing for the others. */
+const budgetShares = { repeating: 0.5, tearing: 0.9, all: 1, ofStarts: 0.15 };
 /** By this factor, the distance between the stops at one site grows. Some runs leave a node alone for long. */
 const growths = [3, 6, 40];
 
@@ -68,14 +72,14 @@ export class DrawnStops implements StopChoice {
     this.#kinds = kinds;
     this.#random = random;
     this.#conditions = conditions;
-    this.#growth = growths.at((seed - 1) % growths.length) ?? 1;
+    this.#growth = growths.at(conditions.budget === undefined ? (seed - 1) % growths.length : 0) ?? 1;
   }
 
   choose(opportunity: Opportunity): ReturnType<StopChoice["choose"]> {
     const { node, atUs, after, phase, isDirty } = opportunity;
     const successes = this.#conditions.successes();
     const isEarly = phase === "work" && successes < successesBetweenStops;
-    if (isEarly || this.#stops[phase] >= stopsMax.all || !this.#conditions.mayStop(node)) return null;
+    if (isEarly || this.#isUsedUp(phase, "all") || !this.#conditions.mayStop(node)) return null;
     // Neither a flush nor a message changes what a crash leaves.
     const useful = this.#kinds.filter((kind) => (kind === "crash" ? after !== "flush" && after !== "send" : isDirty));
     const kind = useful.find((each) => this.#isDue(each, opportunity));
@@ -86,8 +90,9 @@ export class DrawnStops implements StopChoice {
   }
 
   /** Counts a visit. */
-  #isDue(kind: StopKind, { phase, site: name, canTear }: Opportunity): boolean {
-    const tears = canTear && kind === "power-cut";
+  #isDue(kind: StopKind, { phase, site: name, canTear, after }: Opportunity): boolean {
+    // Few correct programs send a message before their flush, so a series can afford as many tries there as at a tear.
+    const tears = kind === "power-cut" && (canTear || (after === "send" && this.#conditions.budget !== undefined));
     const key = [kind, phase, name, tears].join();
     // A first start happens once, so each of its sites must leave a chance to the later ones.
     const site = this.#sites.get(key) ?? {
@@ -107,7 +112,13 @@ export class DrawnStops implements StopChoice {
   /** A new site needs no such pause: an interrupted compaction is often repeated at once, and then not for a long time. */
   #mayRepeat(phase: Opportunity["phase"], tears: boolean): boolean {
     const hasWorked = this.#conditions.successes() >= this.#successesAtStop + successesBetweenStops;
-    return this.#stops[phase] < (tears ? stopsMax.tearing : stopsMax.repeating) && (hasWorked || phase !== "work");
+    return !this.#isUsedUp(phase, tears ? "tearing" : "repeating") && (hasWorked || phase !== "work");
+  }
+
+  #isUsedUp(phase: Opportunity["phase"], limit: keyof typeof stopsMax): boolean {
+    const { budget } = this.#conditions;
+    const share = budgetShares[limit] * (phase === "work" ? 1 : budgetShares.ofStarts);
+    return this.#stops[phase] >= (budget === undefined ? stopsMax[limit] : share * budget);
   }
 }
 

@@ -6,13 +6,14 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { errorCode } from "../../../../../device/errors.ts";
 import type { CleanupProcess } from "../../../../base/child/cleanup-process.ts";
+import { removePath } from "../../../../base/file-system.ts";
 import type { ProgramCommand } from "../../../programs/command.ts";
 import { OutsideFiles } from "../outside-files.ts";
 import type { NodeFolder } from "./node-folder.ts";
 import { type ProjectFolders, ProjectSnapshot, projectFoldersOf } from "./project-snapshot.ts";
 
 /** The folders of one run's nodes. A node gets its own when it first starts. */
-export type FolderSet = { readonly path: string; readonly byNode: Map<string, NodeFolder> };
+export type FolderSet = { readonly number: number; readonly path: string; readonly byNode: Map<string, NodeFolder> };
 
 /** By test, which its cleanup process stands for, and then by project. */
 const known = new WeakMap<CleanupProcess, Map<string, TestFolders>>();
@@ -22,9 +23,8 @@ export class TestFolders {
   readonly path: string;
   readonly snapshot: ProjectSnapshot;
   readonly outside: OutsideFiles;
-  /** The sets that no run uses. They are as new. */
-  readonly #idle: FolderSet[] = [];
-  #setCount = 0;
+  /** By their numbers, the sets that no run uses, which are as new. `null` for one that is in use, or lost. */
+  readonly #idle: (FolderSet | null)[] = [];
 
   /** Takes the snapshot of a command's project at the first call. */
   static of(cleanup: CleanupProcess, command: ProgramCommand): TestFolders {
@@ -42,18 +42,28 @@ export class TestFolders {
     this.outside = new OutsideFiles(this.path);
   }
 
+  /** Takes the lowest number, so that a run has the same paths whatever has happened before it. */
   borrow(): FolderSet {
-    const idle = this.#idle.pop();
-    if (idle !== undefined) return idle;
-    const path = join(this.path, String(this.#setCount));
-    this.#setCount += 1;
-    mkdirSync(path);
-    return { path, byNode: new Map() };
+    const set = this.#idle.find((each) => each !== null) ?? this.#create(this.#idle.length);
+    this.#idle[set.number] = null;
+    return set;
   }
 
   /** Takes a set whose folders are as new. */
   giveBack(set: FolderSet): void {
-    this.#idle.push(set);
+    this.#idle[set.number] = set;
+  }
+
+  /** Replaces a set whose processes were killed at work with an empty one. */
+  renew({ number, path }: FolderSet): void {
+    removePath(path);
+    this.giveBack(this.#create(number));
+  }
+
+  #create(number: number): FolderSet {
+    const path = join(this.path, String(number));
+    mkdirSync(path);
+    return { number, path, byNode: new Map() };
   }
 }
 
