@@ -5,14 +5,14 @@ import { StepSentence } from "./step-list.tsx";
 import { timeText } from "./words.ts";
 
 export function StepDetails({ steps, at }: Pick<StepsProps, "steps" | "at">) {
-  const { call } = steps[at] ?? {};
-  const ofCall = steps.flatMap((step, index) =>
-    index === at || (call !== undefined && step.call === call) ? index : [],
+  const { exchange } = steps[at] ?? {};
+  const related = steps.flatMap((step, index) =>
+    index === at || (exchange !== undefined && step.exchange === exchange) ? index : [],
   );
   return (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <section class="step-details" aria-label="This step" tabIndex={0}>
-      {ofCall.map((index) => (
+      {related.map((index) => (
         <p class={index === at ? "current" : ""}>
           <b>Step {index + 1}</b> <time>{timeText(steps[index]?.atUs ?? 0)}</time>{" "}
           <StepSentence steps={steps} at={index} />

@@ -9,7 +9,7 @@ import type { StepsProps } from "./props.ts";
 import { arrivalOf, waitBefore } from "./words.ts";
 
 /** In the diagram's units. */
-const widths = { margin: 0.25, step: 0.7, arrow: 0.45, wait: 0.5 };
+const widths = { margin: 0.25, arrow: 0.45, reply: 0.35, wait: 0.5 };
 const tones = { client: 1, node: 5, fault: 7 };
 /** With more rows, the diagram has only the steps within `reach` of the current one, and their rows. */
 const rowsMax = 10;
@@ -22,7 +22,7 @@ export function StepDiagram({ walkthrough, steps, at, go }: StepsProps & { reado
   const hasRoom = useMemo(() => rowsOf(nodes, steps).length <= rowsMax, [steps]);
   const [first, last] = hasRoom ? [0, steps.length - 1] : [Math.max(0, at - reach), Math.min(steps.length - 1, at + 1)];
   const { data, places } = useMemo(() => diagramOf(nodes, periods, steps, first, last), [steps, first, last]);
-  const endOf = (index: number): number => (places[index - first] ?? 0) + widths.arrow;
+  const endOf = (index: number): number => (places[index - first] ?? 0) + widthOf(steps[index]);
   const choose = (time: number): void => {
     const place = places.findLastIndex((start) => start - widths.margin <= time);
     go(first + Math.max(0, place));
@@ -32,6 +32,10 @@ export function StepDiagram({ walkthrough, steps, at, go }: StepsProps & { reado
       <Diagram data={data} now={endOf(at)} end={endOf(last)} onChoose={choose} />
     </div>
   );
+}
+
+function widthOf(step: Step | undefined): number {
+  return widths.arrow + (step?.reply === undefined ? 0 : widths.reply);
 }
 
 /** The nodes, and below them the clients and services by their names. */
@@ -52,21 +56,21 @@ function diagramOf(
   const places: number[] = [];
   const folds: Fold[] = [];
   let next = widths.margin;
-  for (const at of shown.keys()) {
+  for (const [at, step] of shown.entries()) {
     const label = at === 0 ? null : waitBefore(shown, at);
     if (label !== null) folds.push({ start: next - widths.margin, end: next + widths.wait - widths.margin, label });
     const place = next + (label === null ? 0 : widths.wait);
     places.push(place);
-    next = place + widths.step;
+    next = place + widthOf(step) + widths.margin;
   }
   const placeOf = (at: number): number => places[at] ?? next;
-  const arrows = shown.flatMap((step, at) => arrowOf(step, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow));
+  const arrows = shown.flatMap((step, at) => arrowsOf(step, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow));
   const marks = shown.flatMap((step, at) => marksOf(step, first + at + 1, placeOf(at)));
   const bands = [...periods.flatMap((period) => bandOf(period, shown, places)), ...waitsOf(shown, places)];
   return { data: { rows: rowsOf(nodes, shown), arrows, marks, bands, folds }, places };
 }
 
-function arrowOf({ kind, from, to, label, loss, role }: Step, start: number, end: number): readonly Arrow[] {
+function arrowsOf({ kind, from, to, label, loss, role, reply }: Step, start: number, end: number): readonly Arrow[] {
   if (to === undefined) return [];
   const arrow: Arrow = {
     from,
@@ -78,7 +82,12 @@ function arrowOf({ kind, from, to, label, loss, role }: Step, start: number, end
     isLost: loss !== undefined,
     isReply: kind === "response" || kind === "reply",
   };
-  return [role === "wrong" ? arrow : { ...arrow, label }];
+  if (reply === undefined) return [role === "wrong" ? arrow : { ...arrow, label }];
+  const back = { from: to, to: from, start: end, end: end + widths.reply, label: reply.label, isReply: true };
+  return [
+    { ...arrow, label },
+    { ...arrow, ...back },
+  ];
 }
 
 function marksOf({ kind, from, to, label, role }: Step, number: number, at: number): readonly Mark[] {
@@ -91,13 +100,12 @@ function marksOf({ kind, from, to, label, role }: Step, number: number, at: numb
 
 /** The time in which each client waits for its answer, which shows the requests that overlap. */
 function waitsOf(steps: readonly Step[], places: readonly number[]): readonly Band[] {
-  const calls = groupBy(steps.entries(), ([, { call }]) => call);
-  calls.delete(undefined);
-  return [...calls.values()].map((ofCall): Band => {
+  const ofClients = [...steps.entries()].filter(([, { kind }]) => ["request", "response", "timeout"].includes(kind));
+  return [...groupBy(ofClients, ([, { exchange }]) => exchange).values()].map((ofCall): Band => {
     const [requestAt = -1, request] = ofCall.find(([, { kind }]) => kind === "request") ?? [];
-    const [endingAt = -1, ending] = ofCall.find(([, { kind }]) => kind !== "request") ?? [];
+    const [endingAt = -1, ending] = ofCall.find(([, { kind, reply }]) => kind !== "request" || reply) ?? [];
     const row = request?.from ?? ending?.to ?? ending?.from ?? "";
-    const end = ending === undefined ? null : (places[endingAt] ?? 0) + (ending.to === undefined ? 0 : widths.arrow);
+    const end = ending === undefined ? null : (places[endingAt] ?? 0) + (ending.to === undefined ? 0 : widthOf(ending));
     return { row, start: places[requestAt] ?? 0, end, look: "line", tone: tones.client };
   });
 }

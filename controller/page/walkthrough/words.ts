@@ -4,7 +4,7 @@ import type { Step } from "../../tester/report/walkthrough/model.ts";
 
 /** A message that takes this long has met a fault, or a slow network. */
 const lateUs = 5_000;
-const idleUs = 2_000_000;
+const idleUs = 5_000_000;
 
 /** `1.620 s` */
 export function timeText(us: number): string {
@@ -30,8 +30,8 @@ export function arrivalOf(steps: readonly Step[], at: number): number {
 export function remarksOf(steps: readonly Step[], at: number): readonly string[] {
   const step = steps[at];
   if (step === undefined) return [];
-  const { call, atUs, arrivedUs = atUs, remarks } = step;
-  const request = call === undefined ? at : steps.findIndex((each) => each.call === call);
+  const { exchange, arrivedUs = 0, remarks } = step;
+  const request = exchange === undefined ? at : steps.findIndex((each) => each.exchange === exchange);
   const arrival = arrivalOf(steps, at);
   return [
     ...(request === at ? [] : [`for step ${request + 1}`]),

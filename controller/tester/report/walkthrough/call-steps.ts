@@ -32,12 +32,12 @@ export function callSteps({ events }: StoredRecords, focus: Focus, calls: readon
       }),
       ...lateSteps(call, lastTo.get(call.client)),
     ];
-    return steps.map((step) => ({ ...step, call: number }));
+    return steps.map((step) => ({ ...step, exchange: `call ${number}` }));
   });
 }
 
 /** An answer without the request that it repeats: `200 {"id":1}`. */
-export function answerText({ request }: Pick<Call, "request">, answer: Body): string {
+export function answerText(request: Body, answer: Body): string {
   if (isHttpResponse(answer)) {
     const { method, path } = answer;
     return bodyText(answer, textLengthMax).replace(`${method} ${path} → `, "").replace("  ", " ");
@@ -68,7 +68,7 @@ function endingSteps(call: Call, ofModel: readonly string[]): readonly Step[] {
   const { client, node, answer, outcome, invokedAtUs, completedAtUs, gaveUpAtUs } = call;
   const remarks = [...outcomeRemarks[outcome], ...ofModel];
   if (answer !== null && completedAtUs !== null) {
-    const text = answerText(call, answer);
+    const text = answerText(call.request, answer);
     return [
       {
         atUs: completedAtUs,
@@ -90,7 +90,7 @@ function endingSteps(call: Call, ofModel: readonly string[]): readonly Step[] {
 function lateSteps(call: Call, last: Flight | undefined): readonly Step[] {
   const { client, node, gaveUpAtUs = Number.POSITIVE_INFINITY, isFinal, outcome } = call;
   if (last === undefined || last.atUs < gaveUpAtUs || isFinal || outcome !== "info") return [];
-  const text = answerText(call, last.message.body);
+  const text = answerText(call.request, last.message.body);
   return [
     {
       atUs: last.atUs,

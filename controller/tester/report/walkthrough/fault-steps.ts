@@ -3,6 +3,7 @@
 import { groupBy } from "../../../../device/lists.ts";
 import { cableBetween, type NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
+import { isOfSocket } from "../../verdict/socket-traffic.ts";
 import type { DiskStop } from "../../world/disk/node-directory.ts";
 import { diskLines } from "../disk-story.ts";
 import type { Period, Step, StoredRecords } from "./model.ts";
@@ -11,18 +12,31 @@ import type { Period, Step, StoredRecords } from "./model.ts";
 const stopSlackUs = 1_000;
 const endLabels: Readonly<Record<string, string>> = { crash: "restart", "power-cut": "restart", pause: "resume" };
 
+const stall = ["TCP connections stall without an error, and resume afterwards"];
+/** The effects on connections, which the steps cannot show. */
+const socketRemarks: Readonly<Record<string, readonly string[]>> = {
+  "power-cut": ["its peers get no close or reset, so their connections stay half open"],
+  pause: ["it reads what arrives meanwhile when it continues"],
+  cut: stall,
+  partition: stall,
+  "one-way": stall,
+};
+
 export function faultSteps(
-  { diskStops = [] }: StoredRecords,
+  records: StoredRecords,
   faults: readonly NodeFault[],
   nodes: readonly string[],
 ): readonly Step[] {
+  const { diskStops = [], events } = records;
+  const hasSockets = events.some((event) => event.kind === "message" && isOfSocket(event));
   return faults.flatMap((fault): Step[] => {
     const { kind, text, endText, fromUs, toUs } = fault;
     const from = namesIn(text).find((name) => nodes.includes(name)) ?? nodes[0] ?? "";
     const common = { from, remarks: [], role: "cause" } as const;
     const files = diskStops.filter((stop) => isStopOf(fault, stop)).flatMap(diskLines);
+    const remarks = hasSockets ? (socketRemarks[kind] ?? []) : [];
     return [
-      { ...common, atUs: fromUs, kind: "fault", text, label: kind.replace("-cut", " cut"), files },
+      { ...common, atUs: fromUs, kind: "fault", text, label: kind.replace("-cut", " cut"), files, remarks },
       { ...common, atUs: toUs, kind: "heal", text: endText, label: endLabels[kind] ?? `${kind} ends` },
     ];
   });

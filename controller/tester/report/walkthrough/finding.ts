@@ -5,6 +5,7 @@ import { count, grouped, listed, seconds } from "../../../base/words.ts";
 import type { Call, Judged } from "../../../check/workloads/calls.ts";
 import { isHttpRequest } from "../../../check/workloads/http-calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
+import { isClient } from "../../clients/clients.ts";
 import { bodyText } from "../../verdict/body-text.ts";
 import { answerText } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
@@ -14,14 +15,16 @@ import type { Contrast, Finding, StoredRecords } from "./model.ts";
 import { isRuntimeFrame } from "./step-logs.ts";
 
 const requestLengthMax = 80;
+const silenceUs = 5_000_000;
 
-export function findingOf(records: StoredRecords, focus: Focus, brief: Choice): Finding {
+/** @param omitsMessages Whether the brief steps lack messages between nodes. */
+export function findingOf(records: StoredRecords, focus: Focus, brief: Choice, omitsMessages: boolean): Finding {
   const { promises, verdict } = records;
   const deciding = promises.filter((promise) => promise.verdict === verdict);
   const words = wordsOf(records, focus, deciding);
   return {
     ...words,
-    remarks: [...words.remarks, ...circumstances(records, focus, brief)],
+    remarks: [...words.remarks, ...circumstances(records, focus, brief), ...omissions(records, focus, brief, omitsMessages)],
     reasons: deciding.map(({ name, reason }) => `${name}: ${reason}`),
   };
 }
@@ -53,7 +56,7 @@ function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: rea
     return { headline: `${node} never answered ${request}`, remarks: [], contrast };
   }
   const nodes = listed([...new Set(focus.wrong.map((each) => each.node))].sort());
-  const got = focus.wrong.map((each) => (each.answer === null ? "nothing" : answerText(each, each.answer)));
+  const got = focus.wrong.map((each) => (each.answer === null ? "nothing" : answerText(each.request, each.answer)));
   const contrast = plainContrast(`${nodes} answered`, [...new Set(got)], "a success");
   const problem = promise.name === "recovery" ? "did not recover, and still failed" : "failed";
   return { headline: `${nodes} ${problem} ${request}`, remarks: [promise.reason], contrast };
@@ -70,7 +73,7 @@ function contrastOf(call: Call, { deadEnd, diagram = "" }: Judged): Contrast {
   // Runs of earlier releases have the expected answers only in the picture, where they may be shortened.
   const [, pictured] = /^✗.*? {2}expected (.*?)(?: {2}|$)/m.exec(diagram) ?? [];
   const expected = deadEnd?.expected ?? (pictured === undefined ? [] : [pictured]);
-  const got = deadEnd?.got ?? answerText(call, call.answer ?? {});
+  const got = deadEnd?.got ?? answerText(call.request, call.answer ?? {});
   const [closest = got] = expected;
   const more = deadEnd?.moreExpected ?? 0;
   const texts = expected.map((text) => markDifferences(text, got));
@@ -86,8 +89,6 @@ function circumstances(records: StoredRecords, focus: Focus, brief: Choice): rea
   const { kind, endUs } = focus;
   const [call] = focus.wrong;
   const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs);
-  const requests = records.calls.filter(({ isFinal, invokedAtUs }) => !isFinal && invokedAtUs <= endUs).length;
-  const shown = brief.calls.filter(({ isFinal }) => !isFinal).length;
   const [, waited] = /repeated for ([\d.]+ s)/.exec(focus.promise?.reason ?? "") ?? [];
   const isHttp = records.calls.some(({ request }) => isHttpRequest(request));
   const overlaps = (one: Call) =>
@@ -98,10 +99,34 @@ function circumstances(records: StoredRecords, focus: Focus, brief: Choice): rea
   const sentences = [
     kind === "answer" && call?.isFinal && waited && `This final read was repeated for ${waited}, and stayed wrong.`,
     kind !== "none" && faults.length === 0 && "There was no fault.",
+    silenceOf(records, focus),
     isRace && "Some requests overlap, and no order of them, one at a time, gives these answers.",
-    shown < requests && `The steps show ${shown} of ${count(requests, "request")}.`,
-    brief.faults.length < faults.length && `They omit ${count(faults.length - brief.faults.length, "fault")}.`,
     records.time === "real" && isHttp && "In real time, the traffic between servers is not recorded.",
   ];
   return sentences.filter((sentence): sentence is string => Boolean(sentence));
+}
+
+function omissions(records: StoredRecords, { endUs }: Focus, brief: Choice, omitsMessages: boolean): readonly string[] {
+  const isOmitted = (call: Call): boolean => !call.isFinal && call.invokedAtUs <= endUs && !brief.calls.includes(call);
+  const requests = records.calls.filter(isOmitted).length;
+  const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs).length - brief.faults.length;
+  const parts = [
+    ...(requests > 0 ? [count(requests, "request")] : []),
+    ...(faults > 0 ? [count(faults, "fault")] : []),
+    ...(omitsMessages ? ["some messages between nodes"] : []),
+  ];
+  return parts.length === 0 ? [] : [`The steps omit ${listed(parts)}.`];
+}
+
+/** A node that has long received nothing from the others may have lost its connection, or wait for a retry that never comes. */
+function silenceOf({ events }: StoredRecords, { node, wrong: [call] }: Focus): string | null {
+  if (call === undefined) return null;
+  const between = events
+    .filter((event) => event.kind === "message")
+    .filter(({ by, message, atUs }) => !isClient(by) && !isClient(message.dest) && atUs <= endOfWait(call));
+  if (between.length === 0) return null;
+  const lastUs = between.findLast(({ message, arrivedUs }) => message.dest === node && arrivedUs !== null)?.arrivedUs;
+  if (lastUs == null) return `No message from another node ever reached ${node}.`;
+  if (endOfWait(call) - lastUs < silenceUs) return null;
+  return `No message from another node reached ${node} after ${seconds(lastUs)}.`;
 }

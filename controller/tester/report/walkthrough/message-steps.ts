@@ -1,16 +1,18 @@
 /** Chooses the messages between nodes that a walkthrough shows. Most are routine, such as heartbeats. */
 
 import { countLeading, groupBy } from "../../../../device/lists.ts";
+import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { grouped, seconds } from "../../../base/words.ts";
-import type { Call } from "../../../check/workloads/calls.ts";
+import { type Call, keyOf } from "../../../check/workloads/calls.ts";
 import { isHttpResponse } from "../../../check/workloads/http-calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import { isClient } from "../../clients/clients.ts";
 import { spanOf } from "../../verdict/answers.ts";
 import { bodyText, flightRemark } from "../../verdict/body-text.ts";
 import { lossReasons } from "../../verdict/judge.ts";
-import { labelOf, textLengthMax } from "./call-steps.ts";
+import { isOfSocket } from "../../verdict/socket-traffic.ts";
+import { answerText, labelOf, textLengthMax } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
 import type { Focus } from "./focus.ts";
 import type { Step, StoredRecords } from "./model.ts";
@@ -29,9 +31,9 @@ type Candidate = Exchange & {
   readonly rank: number;
 };
 
-const messagesMax = { brief: 24, detailed: 1_000 };
+const exchangesMax = { ofLowScore: 10, brief: 16, detailed: 500 };
 const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -5 };
-/** Neither a routine message during a call nor the third of its kind is worth a step by itself. */
+/** Neither a routine message during a call nor the third of its kind is worth a step, unless there is little else. */
 const briefScoreMin = 5;
 const rankPenaltyMax = 4;
 /** Fewer equal messages may be retries, whose order matters. */
@@ -53,14 +55,14 @@ export function messageSteps(
   const scoreOf = scoring(records, focus, choice, all);
   const ranked = candidatesOf(exchangesOf(flights), timesUs)
     .map((candidate) => ({ candidate, score: scoreOf(candidate) }))
-    .filter(({ score }) => !choice.isBrief || score >= briefScoreMin)
     .sort((one, other) => other.score - one.score);
-  const chosen: Step[] = [];
-  for (const { candidate } of ranked) {
-    if (chosen.length >= messagesMax[choice.isBrief ? "brief" : "detailed"]) break;
-    chosen.push(...stepsOf(candidate));
-  }
-  return chosen;
+  const isWorthShowing = (score: number, place: number): boolean =>
+    score >= briefScoreMin || (score > 0 && place < exchangesMax.ofLowScore);
+  const chosen = choice.isBrief
+    ? ranked.filter(({ score }, place) => isWorthShowing(score, place)).slice(0, exchangesMax.brief)
+    : ranked.slice(0, exchangesMax.detailed);
+  const steps = new Map(chosen.flatMap(({ candidate }, number) => stepsOf(candidate, `message ${number}`)));
+  return flights.flatMap((flight) => steps.get(flight) ?? []);
 }
 
 function exchangesOf(flights: readonly Flight[]): readonly Exchange[] {
@@ -113,7 +115,11 @@ function scoring(
 ): (candidate: Candidate) => number {
   const words = rareWordsOf(focus.calls, records.calls);
   const beginUs = Math.min(spanOf(calls).fromUs, ...faults.map(({ fromUs }) => fromUs));
-  const relevant = calls.filter((call) => !call.isFinal || focus.wrong.includes(call));
+  // The other nodes get the same final read, and their work on it adds nothing.
+  const wrongRequests = new Set(focus.wrong.map(({ request }) => keyOf(request)));
+  const relevant = calls.filter(
+    (call) => !call.isFinal || focus.wrong.includes(call) || !wrongRequests.has(keyOf(call.request)),
+  );
   const requests = groupBy(
     all.filter(({ by }) => isClient(by)),
     ({ message }) => message.dest,
@@ -145,9 +151,19 @@ function isDuring(call: Call, atUs: number): boolean {
   return call.invokedAtUs <= atUs && atUs <= endOfWait(call) + afterwardsUs;
 }
 
-function stepsOf({ first, reply, times, lastUs }: Candidate): readonly Step[] {
+function stepsOf({ first, reply, times, lastUs }: Candidate, exchange: string): readonly (readonly [Flight, Step])[] {
   const repeats = times === 1 ? [] : [`${grouped(times)} times, until ${seconds(lastUs)}`];
-  return [stepOf(first, repeats), ...(reply === undefined ? [] : [stepOf(reply, [])])];
+  const request = [first, { ...stepOf(first, repeats), exchange }] as const;
+  if (reply === undefined) return [request];
+  const text = answerText(first.message.body, reply.message.body);
+  return [request, [reply, { ...stepOf(reply, []), text, exchange }]];
+}
+
+/** Text on a socket is often JSON, which is hard to read with the escapes of a string. */
+function textOf(flight: Flight): string {
+  const { body } = flight.message;
+  if (!isOfSocket(flight) || typeof body["data"] !== "string") return bodyText(body, textLengthMax);
+  return printable(`${body.type}  ${body["data"].replaceAll(/\r?\n/g, "↵")}`);
 }
 
 function stepOf(flight: Flight, remarks: readonly string[]): Step {
@@ -157,7 +173,7 @@ function stepOf(flight: Flight, remarks: readonly string[]): Step {
     kind: isReply(flight) ? "reply" : "message",
     from: by,
     to: message.dest,
-    text: bodyText(message.body, textLengthMax),
+    text: textOf(flight),
     label: labelOf(message.body),
     remarks: [flightRemark(flight, ""), ...remarks].filter(Boolean),
     ...(arrivedUs !== null && { arrivedUs }),

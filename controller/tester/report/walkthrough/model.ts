@@ -90,8 +90,10 @@ export type Step = {
   /** Why a message is lost. */
   readonly loss?: string;
   readonly remarks: readonly string[];
-  /** The number of a client's call. Its request and its ending have the same. */
-  readonly call?: number;
+  /** Equal for a request and its ending. */
+  readonly exchange?: string;
+  /** The answer to this message, if that arrived at once and is not wrong. It then has no step of its own. */
+  readonly reply?: Pick<Step, "text" | "label">;
   /** `cause`: the verdict names its call, or it is a fault. */
   readonly role?: "cause" | "wrong";
   /** The last file operations of the node that stops in this step. */

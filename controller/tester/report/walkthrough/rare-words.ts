@@ -5,16 +5,16 @@ import type { Call } from "../../../check/workloads/calls.ts";
 
 /** A word in more than this share of the requests, such as a route's name, relates nothing. */
 const shareMax = 0.25;
-/** In fewer requests, every word has a large share. */
+/** In fewer requests, every word has a large share, so only those in all of them are left out. */
 const requestsMin = 20;
 
 /** The words of these calls that few of all requests have. */
 export function rareWordsOf(calls: readonly Call[], all: readonly Call[]): ReadonlySet<string> {
   const words = new Set(calls.flatMap(({ request, answer }) => [...wordsOf(request), ...wordsOf(answer ?? {})]));
-  if (all.length < requestsMin) return words;
+  const countMax = all.length < requestsMin ? all.length - 1 : shareMax * all.length;
   const counts = new Map<string, number>();
   for (const { request } of all) for (const word of wordsOf(request)) counts.set(word, (counts.get(word) ?? 0) + 1);
-  return new Set([...words].filter((word) => (counts.get(word) ?? 0) <= shareMax * all.length));
+  return new Set([...words].filter((word) => (counts.get(word) ?? 0) <= countMax));
 }
 
 /** The distinct words and numbers in the values of a message. */

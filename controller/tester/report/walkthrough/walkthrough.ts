@@ -11,11 +11,15 @@ import { messageSteps } from "./message-steps.ts";
 import type { Step, StoredRecords, Walkthrough } from "./model.ts";
 import { withLogs } from "./step-logs.ts";
 
+const promptUs = 10_000;
+
 export function walkthroughOf(records: StoredRecords): Walkthrough {
   const { command, verdict, events, logLines, seed, time, shrunkFrom } = records;
   const nodes = [...new Set(events.flatMap((event) => (event.kind === "starts" ? event.node : [])))].sort(byName);
   const focus = focusOf(records);
-  const brief = chooseBrief(records, focus);
+  const choice = chooseBrief(records, focus);
+  const brief = stepsOf(records, nodes, focus, choice);
+  const detailed = stepsOf(records, nodes, focus, chooseDetailed(records, focus, choice));
   return {
     command,
     verdict,
@@ -26,10 +30,10 @@ export function walkthroughOf(records: StoredRecords): Walkthrough {
       ...(shrunkFrom == null ? [] : [`shrunk from ${sizeText(shrunkFrom)}`]),
     ],
     nodes,
-    finding: findingOf(records, focus, brief),
+    finding: findingOf(records, focus, choice, countMessages(detailed) > countMessages(brief)),
     periods: periodsOf(events, nodes),
-    brief: stepsOf(records, nodes, focus, brief),
-    detailed: stepsOf(records, nodes, focus, chooseDetailed(records, focus, brief)),
+    brief,
+    detailed,
     withoutLogs: logLines.length > 0 ? null : "This run has no log lines with times. What a node prints appears here.",
   };
 }
@@ -41,7 +45,28 @@ function stepsOf(records: StoredRecords, nodes: readonly string[], focus: Focus,
   const steps = [...anchors, ...messageSteps(records, focus, choice, anchors), ...lastSteps(focus)]
     .filter(({ atUs }) => atUs <= focus.endUs)
     .sort((one, other) => one.atUs - other.atUs);
-  return withLogs(steps, records.logLines, focus.endUs);
+  return withRepliesJoined(withLogs(steps, records.logLines, focus.endUs));
+}
+
+/** Joins a request with an answer that follows it at once, so that more of a run fits on the screen. */
+function withRepliesJoined(steps: readonly Step[]): readonly Step[] {
+  const joined: Step[] = [];
+  for (const step of steps) {
+    const last = joined.at(-1);
+    if (last === undefined || !isPromptReply(step, last)) {
+      joined.push(step);
+      continue;
+    }
+    const { text, label, remarks, log = [] } = step;
+    const both = { remarks: [...last.remarks, ...remarks], log: [...(last.log ?? []), ...log] };
+    joined.splice(-1, 1, { ...last, ...both, reply: { text, label } });
+  }
+  return joined;
+}
+
+function isPromptReply({ exchange, to, role, loss, atUs, arrivedUs = atUs }: Step, request: Step): boolean {
+  const isReply = exchange !== undefined && exchange === request.exchange && to === request.from;
+  return isReply && role !== "wrong" && (loss ?? request.loss) === undefined && arrivedUs - request.atUs <= promptUs;
 }
 
 /** The step of a failure that is no response. */
@@ -50,6 +75,10 @@ function lastSteps({ kind, node, endUs }: Focus): readonly Step[] {
   if (kind === "program") return [{ ...step, text: `${node} fails.`, label: "fails" }];
   if (kind === "hang") return [{ ...step, text: `The run ends, and ${node} has not answered.`, label: "no answer" }];
   return [];
+}
+
+function countMessages(steps: readonly Step[]): number {
+  return steps.filter(({ kind }) => kind === "message").length;
 }
 
 function byName(one: string, other: string): number {
