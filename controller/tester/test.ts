@@ -12,6 +12,7 @@ import type { RunSettings } from "./plan/settings.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { localAddresses } from "./programs/local-ports.ts";
+import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import { measureBaseline } from "./run/baseline-run.ts";
@@ -154,7 +155,8 @@ async function runFile(
   watcher: TestWatcher,
   tools: RunTools,
 ): Promise<ReportedRun> {
-  const inProcess = (program: Program) => runHere(plan, { kind: "module", program }, null, watcher, tools);
+  const inProcess = (program: Program, output: CapturedOutput) =>
+    runHere(plan, { kind: "module", program, output }, null, watcher, tools);
   const asProcesses = (command: ProgramCommand) =>
     runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
   return (await tryInProcess(file, inProcess, tools)) ?? withCommand(file, tools.cleanup, asProcesses);

@@ -148,6 +148,28 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     await isAt(page, 5);
   });
 
+  test("given nodes with handlers in this process, then it shows their messages and what they print", async () => {
+    const model = `export default { initial: 0, step: (count) => ({ state: count + 1, output: count + 1 }) };
+      export const generate = () => ({ type: "add" });`;
+    const program = `export default (node) => {
+      let count = 0;
+      return {
+        add() {
+          count += 1;
+          console.error("counted", count);
+          for (const peer of node.ids) if (peer !== node.id) node.send(peer, { type: "note", count });
+          return { value: count };
+        },
+        note() {},
+      };
+    };`;
+    await runs.test(model, program, "--node-count 2 --time-limit 3");
+    const page = await openLatest();
+    expect(await textOf(page, "The model expects")).toBe("The model expects 2");
+    expect(await textOf(page, "Steps")).toMatch(/add.*logs counted 1.*n\d → n\d note count: 1.*add_ok value: 1/);
+    await expectNoFlaws(page);
+  });
+
   test("given a valid run, then it shows the faults among some requests", async () => {
     await run("none", "--node-count 1 --nemesis crash --time-limit 6");
     const page = await openLatest();

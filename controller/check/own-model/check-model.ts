@@ -71,12 +71,12 @@ export function checkModel<State, Input, Output>(
   return verdict;
 }
 
-/** Like `checkModel`, with a field that the library does not publish. It is missing if the check needed no search. */
+/** Like `checkModel`, with a field that the library does not publish. It is missing if the check needed no search, and names calls by their indexes. */
 export function checkWithDeadEnd<State, Input, Output>(
   model: Model<State, Input, Output>,
   calls: readonly Call<Input, Output>[],
   { timeLimitMs, limits, nowMs = () => performance.now(), lines }: ModelCheckOptions,
-): ModelVerdict<Input, Output> & { readonly deadEnd: DeadEnd | undefined } {
+): ModelVerdict<Input, Output> & { readonly deadEnd: DeadEnd<number> | undefined } {
   requireModel(model);
   if (!Array.isArray(calls)) throw new TypeError("The calls must be an array, such as recorder.calls.");
   if (!((timeLimitMs ?? 1) > 0)) throw new RangeError("timeLimitMs must be a number above 0.");
@@ -133,7 +133,7 @@ type PartVerdict = {
   readonly verdict: VerdictName;
   readonly reason: string;
   readonly diagram?: string;
-  readonly deadEnd?: DeadEnd;
+  readonly deadEnd?: DeadEnd<number>;
   /** Replaces the usual advice for `unknown`. */
   readonly advice?: string;
   readonly shown?: readonly { readonly index: number }[];

@@ -17,11 +17,12 @@ type Explanation<Input, Output> = {
   readonly reason: string;
   readonly diagram: string;
   readonly shown: readonly TimedCall<Input, Output>[];
-  readonly deadEnd: DeadEnd;
+  readonly deadEnd: DeadEnd<number>;
 };
 
 const placedMax = 5;
 const blockedMax = 4;
+const undecidedMax = 4;
 const answersMax = 4;
 const statesMax = 1_000;
 const changesMax = 2;
@@ -91,6 +92,7 @@ export function explainDeadEnd<State, Input, Output>(
       expected: allowed.slice(0, answersMax).map((answer) => answerText(due, answer)),
       moreExpected: Math.max(0, allowed.length - answersMax),
       notes: rows.map(({ note }) => note),
+      undecided: doubts.slice(-undecidedMax).map(({ index }) => index),
     },
   };
 }

@@ -43,7 +43,7 @@ export type Judged = {
 };
 
 /** The answer that no order of the calls gets past. Answers are texts as in the checker's picture, but whole. */
-export type DeadEnd = {
+export type DeadEnd<CallReference = Call> = {
   /** The place, among the calls in the picture, of the call with that answer. */
   readonly wrong: number;
   readonly got: string;
@@ -52,6 +52,8 @@ export type DeadEnd = {
   readonly moreExpected: number;
   /** For each call in the picture: the model's state after it, or what the model expected of it. */
   readonly notes: readonly string[];
+  /** The last calls on the same data whose outcome is unknown. The picture has only those that must have taken effect. */
+  readonly undecided: readonly CallReference[];
 };
 
 /** A promise that holds. */

@@ -25,7 +25,8 @@ export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[]
   // The picture has the model's order, and the promise that of time.
   const places = judged.calls.map((call) => shown.indexOf(call));
   const notes = places.map((place) => deadEnd.notes[place] ?? "");
-  return { ...judged, deadEnd: { ...deadEnd, wrong: places.indexOf(deadEnd.wrong), notes } };
+  const undecided = deadEnd.undecided.flatMap((index) => calls[index] ?? []);
+  return { ...judged, deadEnd: { ...deadEnd, wrong: places.indexOf(deadEnd.wrong), notes, undecided } };
 }
 
 /** A call as a model sees it. It shares no object with the original. */

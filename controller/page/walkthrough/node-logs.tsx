@@ -10,8 +10,8 @@ type LogsProps = Pick<StepsProps, "steps" | "at"> & { readonly walkthrough: Walk
 
 const linesMax = 200;
 
-export function NodeLogs({ walkthrough: { nodes, withoutLogs }, steps, at }: LogsProps) {
-  if (withoutLogs !== null) return <p class="no-logs">{withoutLogs}</p>;
+export function NodeLogs({ walkthrough: { nodes, hasLogs }, steps, at }: LogsProps) {
+  if (!hasLogs) return <p class="no-logs">This run has no log lines with times. What a node prints appears here.</p>;
   return (
     <div class="node-logs">
       {nodes.map((node) => (

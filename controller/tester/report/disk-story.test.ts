@@ -18,7 +18,7 @@ function stop(node: string, atUs: number, damaged: number): DiskStop {
 function suspectsAmong(diskStops: readonly DiskStop[]): readonly string[] {
   const message = { src: "n0", dest: "n2", body: {} };
   const events: NodeEvent[] = [{ kind: "message", atUs: 105, by: "n0", message, arrivedUs: 106, lost: null }];
-  const deadEnd = { wrong: 1, got: "", expected: [], moreExpected: 0, notes: [] };
+  const deadEnd = { wrong: 1, got: "", expected: [], moreExpected: 0, notes: [], undecided: [] };
   const promises = [{ ...broken("linearizable", "", [call("n0", 100), call("n1", 900)]), deadEnd }];
   const run = { result: { diskStops, events, failure: null }, judged: { promises } };
   return suspectStops(run as unknown as ReportedRun).map(({ node }) => node);

@@ -13,6 +13,7 @@ import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import type { StartHost } from "../programs/host-listener.ts";
+import type { CapturedOutput } from "../programs/modules/captured-output.ts";
 import { type Guard, withGuard } from "../programs/modules/guard.ts";
 import { ProcessHost } from "../programs/process/host.ts";
 import { messageIds } from "../programs/process/message-ids.ts";
@@ -37,7 +38,7 @@ export type NodeProgram =
       /** Set in real time, where the nodes share this machine's ports. */
       readonly addresses?: readonly NodeAddress[];
     }
-  | { readonly kind: "module"; readonly program: Program };
+  | { readonly kind: "module"; readonly program: Program; readonly output?: CapturedOutput };
 
 /** The dependencies of a run. */
 export type RunTools = {
@@ -72,8 +73,10 @@ export async function executeRun(
   const ledgers = new TimestampLedgers(tools.cleanup);
   const log = new TimedLog();
   const record = (guard: Guard | null) => {
+    const addLine = (node: string, line: string): void => log.add(node, driver.run.world.nowUs, line);
+    if (program.kind === "module" && program.output !== undefined) program.output.onLine = addLine;
     const onErrorLine = (node: string, line: string): void => {
-      log.add(node, driver.run.world.nowUs, line);
+      addLine(node, line);
       tools.onErrorLine?.(node, line);
     };
     const driver: RunDriver = new RunDriver(
@@ -85,7 +88,7 @@ export async function executeRun(
     );
     return recordRun(driver);
   };
-  if (program.kind === "module") return withGuard(record);
+  if (program.kind === "module") return { ...(await withGuard(record)), logLines: log.lines };
   const result = await record(null)
     .finally(() => ledgers.remove())
     .catch((error: unknown) => {

@@ -65,7 +65,7 @@ export type RecordedRun = {
   readonly recovery?: Recovery | undefined;
   /** The final reads that were tried before the first fault. Missing on boards. */
   readonly readSample?: readonly Call[];
-  /** What the nodes' processes have logged. Off boards, only the latest lines are kept. No part of the fingerprint. */
+  /** What the nodes have logged. Off boards, only the latest lines are kept. No part of the fingerprint. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;
   /** Why the bench could not complete the run or its records, or keep its nodes apart. */

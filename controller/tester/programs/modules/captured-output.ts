@@ -15,6 +15,8 @@ const turnBytesMax = 4 << 20;
 
 /** Replaces `write` of standard output and error, for calls from the program. Calls from Adrift pass through. */
 export class CapturedOutput {
+  /** Also gets each line. Each run replaces it, since the program outlives its runs. */
+  onLine: LogTarget["onErrorLine"];
   readonly #watch: AsyncWatch;
   readonly #logs: LogTarget | undefined;
   readonly #restorers: (() => void)[] = [];
@@ -35,8 +37,11 @@ export class CapturedOutput {
     if (this.#logs === undefined) return;
     const { logFolder, onErrorLine } = this.#logs;
     new LogFile(join(logFolder, `${node}.log`)).append(bytes);
-    if (onErrorLine === undefined) return;
-    for (const line of bytes.toString().split(/\r?\n/)) if (line.trim() !== "") onErrorLine(node, line);
+    for (const line of bytes.toString().split(/\r?\n/)) {
+      if (line.trim() === "") continue;
+      this.onLine?.(node, line);
+      onErrorLine?.(node, line);
+    }
   }
 
   /** Removes the output since the last flush, and returns it. */

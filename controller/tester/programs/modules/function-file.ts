@@ -47,7 +47,7 @@ export function projectOf(file: FunctionFile): Promise<Project> {
  */
 export async function tryInProcess<Result>(
   file: FunctionFile,
-  work: (program: Program) => Promise<Result>,
+  work: (program: Program, output: CapturedOutput) => Promise<Result>,
   logs?: LogTarget,
 ): Promise<Result | null> {
   const runModules = await prepareInProcess(await projectOf(file));
@@ -60,7 +60,7 @@ export async function tryInProcess<Result>(
     // Each node runs the files again.
     output.take();
     if (undoChanges()) return null;
-    const result = await work(watched(program, watch, output));
+    const result = await work(watched(program, watch, output), output);
     return undoChanges() ? null : result;
   } catch (error) {
     if (undoChanges() || error instanceof OutsideWorld) return null;

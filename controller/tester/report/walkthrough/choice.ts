@@ -4,9 +4,8 @@ import type { Call } from "../../../check/workloads/calls.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { spanOf } from "../../verdict/answers.ts";
 import { isStopOf } from "./fault-steps.ts";
-import type { Focus } from "./focus.ts";
+import { type Focus, isSameCall } from "./focus.ts";
 import type { StoredRecords } from "./model.ts";
-import { rareWordsOf, wordsOf } from "./rare-words.ts";
 
 export type Choice = {
   readonly calls: readonly Call[];
@@ -46,15 +45,11 @@ function sampleOf(calls: readonly Call[], faults: readonly NodeFault[]): readonl
 }
 
 /** Calls that the verdict does not name, although they may have caused the failure. */
-function relatedCalls(calls: readonly Call[], { kind, node, wrong: [wrong] }: Focus): readonly Call[] {
+function relatedCalls(calls: readonly Call[], { kind, node, promise, wrong: [wrong] }: Focus): readonly Call[] {
   const atNode = calls.filter((call) => call.node === node);
   if (wrong === undefined) return atNode.slice(-relatedMax);
-  if (kind === "answer") {
-    // The checker's picture omits the calls that need not have taken effect.
-    const words = rareWordsOf([wrong], calls);
-    const isRelated = ({ request }: Call): boolean => wordsOf(request).some((word) => words.has(word));
-    return calls.filter((call) => call.outcome !== "ok" && !call.isFinal && isRelated(call)).slice(-relatedMax);
-  }
+  if (kind === "answer")
+    return calls.filter((call) => promise?.deadEnd?.undecided.some((each) => isSameCall(each, call)));
   const earlier = atNode.filter((call) => call.invokedAtUs <= wrong.invokedAtUs && call !== wrong);
   if (kind === "hang") return earlier.slice(-relatedMax);
   // The last success of this kind of request, and the failure that followed it.

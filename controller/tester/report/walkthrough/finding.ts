@@ -24,7 +24,11 @@ export function findingOf(records: StoredRecords, focus: Focus, brief: Choice, o
   const words = wordsOf(records, focus, deciding);
   return {
     ...words,
-    remarks: [...words.remarks, ...circumstances(records, focus, brief), ...omissions(records, focus, brief, omitsMessages)],
+    remarks: [
+      ...words.remarks,
+      ...circumstances(records, focus, brief),
+      ...omissions(records, focus, brief, omitsMessages),
+    ],
     reasons: deciding.map(({ name, reason }) => `${name}: ${reason}`),
   };
 }
@@ -127,6 +131,7 @@ function silenceOf({ events }: StoredRecords, { node, wrong: [call] }: Focus): s
   if (between.length === 0) return null;
   const lastUs = between.findLast(({ message, arrivedUs }) => message.dest === node && arrivedUs !== null)?.arrivedUs;
   if (lastUs == null) return `No message from another node ever reached ${node}.`;
-  if (endOfWait(call) - lastUs < silenceUs) return null;
+  // Repeated final reads have long pauses, in which a healthy service is silent too.
+  if (endOfWait(call) - lastUs < Math.max(silenceUs, endOfWait(call) / 2)) return null;
   return `No message from another node reached ${node} after ${seconds(lastUs)}.`;
 }

@@ -26,8 +26,7 @@ const openCallsMax = 3;
 export function focusOf({ promises, failure, events, calls: history }: StoredRecords): Focus {
   const promise = promises.find(({ verdict }) => verdict === "invalid");
   const lastUs = Math.max(events.at(-1)?.atUs ?? 0, spanOf(history).toUs);
-  const inHistory = (call: Call): Call =>
-    history.find((each) => each.client === call.client && each.invokedAtUs === call.invokedAtUs) ?? call;
+  const inHistory = (call: Call): Call => history.find((each) => isSameCall(each, call)) ?? call;
   if (failure !== null) {
     const failed = events.findLast((event) => event.kind === "fails");
     const node = failed?.node ?? failure.message.split(/[ ':]/, 1).join("");
@@ -41,6 +40,11 @@ export function focusOf({ promises, failure, events, calls: history }: StoredRec
   const wrong = kind === "answer" ? calls.filter((_, at) => at === wrongPlace(promise)) : calls;
   const endUs = kind === "hang" ? lastUs : spanOf(calls).toUs;
   return { kind, promise, calls, wrong, node: wrong[0]?.node ?? "", endUs };
+}
+
+/** The verdict and the history store separate copies of a call. */
+export function isSameCall(one: Call, other: Call): boolean {
+  return one.client === other.client && one.invokedAtUs === other.invokedAtUs;
 }
 
 /** The last requests that a node got and did not answer. The history lacks those that were open when the run ended. */

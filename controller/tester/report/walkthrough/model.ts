@@ -38,8 +38,7 @@ export type Walkthrough = {
   readonly brief: readonly Step[];
   /** The same among the other steps of the run. Of a long run, it has only a part. */
   readonly detailed: readonly Step[];
-  /** Why the nodes' logs are empty; `null` if they are not. */
-  readonly withoutLogs: string | null;
+  readonly hasLogs: boolean;
 };
 
 /** What the verdict rests on. */

@@ -1,4 +1,4 @@
-/** Finds the keys and values by which other calls and messages can be related to a call, whatever the service's protocol is. */
+/** Finds the keys and values by which messages can be related to a call, whatever the service's protocol is. */
 
 import type { Body } from "../../../../device/node/message.ts";
 import type { Call } from "../../../check/workloads/calls.ts";

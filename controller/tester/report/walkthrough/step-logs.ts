@@ -3,8 +3,9 @@
 import { appendTo, countLeading, groupBy } from "../../../../device/lists.ts";
 import { printable } from "../../../../device/printable.ts";
 import { shortened } from "../../../base/words.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
 import type { LogLine } from "../../run/result.ts";
-import type { Step, StepLine } from "./model.ts";
+import type { Step, StepLine, StoredRecords } from "./model.ts";
 
 /** For one node and step: those right after the step, and as many just before the next. */
 const outerLinesMax = 15;
@@ -21,6 +22,16 @@ export function withLogs(steps: readonly Step[], lines: readonly LogLine[], endU
     const ofNodes = groupBy(byStep.get(at) ?? [], ({ node }) => node);
     const log = [...ofNodes.values()].flatMap(condensed).sort((one, other) => one.atUs - other.atUs);
     return log.length === 0 ? step : { ...step, log };
+  });
+}
+
+/** Leaves out the lines that name the path of some call, but none of the calls that are shown. */
+export function linesAbout(shown: readonly Call[], { calls, logLines }: StoredRecords): readonly LogLine[] {
+  const pathsOf = (some: readonly Call[]) => new Set(some.map(({ request }) => request["path"]));
+  const [allPaths, shownPaths] = [pathsOf(calls), pathsOf(shown)];
+  return logLines.filter(({ line }) => {
+    const paths = line.match(/\/[^\s,:"']+/g)?.filter((path) => allPaths.has(path)) ?? [];
+    return paths.length === 0 || paths.some((path) => shownPaths.has(path));
   });
 }
 

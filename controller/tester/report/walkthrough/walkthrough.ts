@@ -9,7 +9,7 @@ import { findingOf } from "./finding.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { messageSteps } from "./message-steps.ts";
 import type { Step, StoredRecords, Walkthrough } from "./model.ts";
-import { withLogs } from "./step-logs.ts";
+import { linesAbout, withLogs } from "./step-logs.ts";
 
 const promptUs = 10_000;
 
@@ -34,7 +34,7 @@ export function walkthroughOf(records: StoredRecords): Walkthrough {
     periods: periodsOf(events, nodes),
     brief,
     detailed,
-    withoutLogs: logLines.length > 0 ? null : "This run has no log lines with times. What a node prints appears here.",
+    hasLogs: logLines.length > 0,
   };
 }
 
@@ -45,7 +45,8 @@ function stepsOf(records: StoredRecords, nodes: readonly string[], focus: Focus,
   const steps = [...anchors, ...messageSteps(records, focus, choice, anchors), ...lastSteps(focus)]
     .filter(({ atUs }) => atUs <= focus.endUs)
     .sort((one, other) => one.atUs - other.atUs);
-  return withRepliesJoined(withLogs(steps, records.logLines, focus.endUs));
+  const lines = choice.isBrief ? linesAbout(choice.calls, records) : records.logLines;
+  return withRepliesJoined(withLogs(steps, lines, focus.endUs));
 }
 
 /** Joins a request with an answer that follows it at once, so that more of a run fits on the screen. */
