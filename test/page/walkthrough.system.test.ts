@@ -156,7 +156,7 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
       return {
         add() {
           count += 1;
-          console.error("counted", count);
+          process.stderr.write("counted " + count);
           for (const peer of node.ids) if (peer !== node.id) node.send(peer, { type: "note", count });
           return { value: count };
         },

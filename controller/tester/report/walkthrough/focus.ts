@@ -36,7 +36,7 @@ export function focusOf({ promises, failure, events, calls: history }: StoredRec
   const calls = (promise?.calls ?? []).map(inHistory);
   if (promise === undefined || calls.length === 0)
     return { kind: "none", promise, calls, wrong: [], node: "", endUs: lastUs };
-  const kind = promise.diagram !== undefined ? "answer" : promise.name === hangPromise ? "hang" : "refusal";
+  const kind = promise.name === "linearizable" ? "answer" : promise.name === hangPromise ? "hang" : "refusal";
   const wrong = kind === "answer" ? calls.filter((_, at) => at === wrongPlace(promise)) : calls;
   const endUs = kind === "hang" ? lastUs : spanOf(calls).toUs;
   return { kind, promise, calls, wrong, node: wrong[0]?.node ?? "", endUs };

@@ -31,6 +31,8 @@ type Candidate = Exchange & {
   readonly rank: number;
 };
 
+/** Of a flood, only the end is searched. */
+const flightsMax = 60_000;
 const exchangesMax = { ofLowScore: 10, brief: 16, detailed: 500 };
 const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -5 };
 /** Neither a routine message during a call nor the third of its kind is worth a step, unless there is little else. */
@@ -50,7 +52,7 @@ export function messageSteps(
 ): readonly Step[] {
   const untilUs = focus.kind === "answer" ? spanOf(focus.wrong).toUs : focus.endUs;
   const all = records.events.filter((event) => event.kind === "message").filter(({ atUs }) => atUs <= untilUs);
-  const flights = all.filter(({ by, message }) => !isClient(by) && !isClient(message.dest));
+  const flights = all.filter(({ by, message }) => !isClient(by) && !isClient(message.dest)).slice(-flightsMax);
   const timesUs = anchors.map(({ atUs }) => atUs).sort((one, other) => one - other);
   const scoreOf = scoring(records, focus, choice, all);
   const ranked = candidatesOf(exchangesOf(flights), timesUs)
