@@ -123,6 +123,18 @@ test("a crash loses what is only in memory", async () => {
   expect(await testServer(server(), "--nemesis crash")).toMatchObject({ verdict: "invalid", time: "virtual" });
 });
 
+test("a response that leaves just before its flush reaches the client, although the power fails then", async () => {
+  const source = `import fs from "node:fs"; import http from "node:http";
+    const file = fs.openSync(process.env.ADRIFT_DATA + "/log", "a+");
+    const keys = new Set(fs.readFileSync(file, "utf8").split(";"));
+    http.createServer(({ method, url }, response) => {
+      if (method === "PUT") { keys.add(url); fs.writeSync(file, ";" + url + ";"); setTimeout(fs.fsyncSync, 1, file); }
+      response.writeHead(keys.has(url) ? 200 : 404).end();
+    }).listen(process.env.PORT);`;
+  const { verdict, faults } = await testServer(source, "--nemesis power-cut --nemesis-interval 10 --rate 20");
+  expect([verdict, faults]).toMatchObject(["invalid", [{ text: "n0 loses its power after it has sent a message." }]]);
+});
+
 test("npm and tsx may start the server", async () => {
   mkdirSync(join(folder, "node_modules/.bin"), { recursive: true });
   const tsx = fileURLToPath(new URL("../../../node_modules/.bin/tsx", import.meta.url));

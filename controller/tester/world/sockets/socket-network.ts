@@ -77,7 +77,7 @@ export class SocketNetwork {
     const address = listening?.addresses.find((each) => each === "127.0.0.1") ?? listening?.addresses[0] ?? "127.0.0.1";
     this.#clientConnections += 1;
     const local = { address, port: clientPorts.first + (this.#clientConnections % clientPorts.count) };
-    const endpoint = new TcpEndpoint({ wire: this.#wire, node, peerNode: node, emit });
+    const endpoint = new TcpEndpoint({ wire: this.#wire, node, peerNode: node, isClient: true, emit });
     endpoint.connect(() => this.#accept(node, { address, port }, node, local));
     return endpoint;
   }

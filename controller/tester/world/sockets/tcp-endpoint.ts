@@ -19,6 +19,8 @@ export type EndpointParts = {
   readonly wire: Wire;
   readonly node: string;
   readonly peerNode: string;
+  /** Set for one of the bench's own clients. */
+  readonly isClient?: true;
   /** Not called after `close` or `abort`, nor after an error. */
   emit(event: StreamEvent): void;
   /** Called once, when the kernel forgets this end. */
@@ -187,7 +189,8 @@ export class TcpEndpoint {
 
   #sendPacket(arrive: () => Reception, trace?: PacketTrace): void {
     const { wire, node: from, peerNode: to } = this.#parts;
-    this.#lastArrivalUs = wire.send({ from, to, trace, notBeforeUs: this.#lastArrivalUs, arrive });
+    const isForClient = this.#peer === null ? false : this.#peer.#parts.isClient;
+    this.#lastArrivalUs = wire.send({ from, to, trace, isForClient, notBeforeUs: this.#lastArrivalUs, arrive });
   }
 
   /** Runs at the peer's machine. */

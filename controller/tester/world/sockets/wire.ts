@@ -26,6 +26,8 @@ export type Packet = {
   readonly trace?: PacketTrace | undefined;
   /** Unless noise delays them, the packets of a connection do not overtake each other. */
   readonly notBeforeUs?: number;
+  /** A client has a machine of its own, so what a node has sent it arrives although that node has lost its power since. */
+  readonly isForClient?: boolean | undefined;
   /** Called for each copy that arrives. */
   arrive(): Reception;
 };
@@ -64,8 +66,9 @@ export class Wire {
     return arrivalUs;
   }
 
-  #arrive({ from, to, trace, arrive }: Packet): void {
-    const loss = !this.#parts.world.reaches(from, to) ? "cut" : this.unpowered.has(to) ? "dead receiver" : arrive();
+  #arrive({ from, to, trace, isForClient, arrive }: Packet): void {
+    const isDead = this.unpowered.has(to) && isForClient !== true;
+    const loss = !this.#parts.world.reaches(from, to) ? "cut" : isDead ? "dead receiver" : arrive();
     if (loss === null) trace?.arrive();
     else if (loss !== "held") trace?.lose(loss);
   }
