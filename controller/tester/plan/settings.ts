@@ -29,7 +29,7 @@ export type RunSettings = {
   /** `--nemesis all`: adds each survivable fault that is possible, and begins the next one as soon as the nodes have recovered. */
   readonly hasAllFaults?: boolean;
   /** Set in a run of a series, which has only the kinds in `faults`. `hasAllFaults` then only sets their pace. */
-  readonly swarm?: SwarmLimits;
+  readonly swarm?: Swarm;
   /** What `all` adds from the adapters. Known only when the nodes have started. */
   readonly offeredFaults?: readonly NodeFaultKind[];
   /** Whether drawn faults always leave a majority running and connected. */
@@ -61,12 +61,14 @@ export type RunSettings = {
   readonly network?: ServerSettings | undefined;
 };
 
-/** What the faults of a run in a series are limited to. */
-export type SwarmLimits = {
+/** What shapes the faults of a run in a series. */
+export type Swarm = {
   /** About how many stops at file operations it has. Each costs the start of a process. */
   readonly fileStops: number;
   /** If set, faults hit no other node. A restart of another could repair their damage, as when a primary sends everything again. */
   readonly victim?: string | undefined;
+  /** Whether its first faults must outlast timeouts. Otherwise their lengths are drawn. */
+  readonly outlasts?: boolean | undefined;
 };
 
 /** The settings that the runs of a test share. */

@@ -33,11 +33,13 @@ type Tempo = { readonly seconds: number; readonly intervalSeconds: number; reado
 
 /** Requests overlap even if each takes only milliseconds. */
 const burst: Tempo = { seconds: 1, intervalSeconds: 0.3, requests: 130 };
+/** Many faults, for kinds that act at once. */
+const quick: Tempo = { seconds: 3, intervalSeconds: 0.4, requests: 130 };
 /** Few faults, for kinds that start many processes. */
 const brief: Tempo = { seconds: 3, intervalSeconds: 1.2, requests: 90 };
 const short: Tempo = { seconds: 8, intervalSeconds: 2, requests: 100 };
 /** Faults outlast leases and slow timeouts. */
-const long: Tempo = { seconds: 70, intervalSeconds: 20, requests: 150 };
+const long: Tempo = { seconds: 90, intervalSeconds: 20, requests: 150 };
 /** Only one scene, near the end. It leaves the rest to stops at file operations. */
 const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
 
@@ -47,7 +49,7 @@ type Profile = {
   readonly kinds: readonly NodeFaultKind[];
   /** Whether it also draws one or two other kinds. */
   readonly isMixed?: true;
-  /** See `SwarmLimits`. */
+  /** See `Swarm`. */
   readonly victim?: "hub" | "follower";
   readonly fileStops?: number;
 };
@@ -65,11 +67,11 @@ const profiles: readonly Profile[] = [
   { tempo: short, kinds: ["pause"], isMixed: true },
   { tempo: brief, kinds: ["power-cut"] },
   { tempo: short, kinds: ["noise"] },
-  { tempo: long, kinds: ["pause"], isMixed: true },
+  { tempo: long, kinds: ["pause"] },
   { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },
   { tempo: short, kinds: ["clock-jump", "partition"] },
   { tempo: short, kinds: ["one-way"], isMixed: true },
-  { tempo: burst, kinds: ["noise"], isMixed: true },
+  { tempo: quick, kinds: ["clock-jump", "noise"] },
 ];
 
 /** If few kinds are possible, their profiles repeat, until the series has had this many nodes. */
@@ -122,15 +124,16 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
     random,
   );
   const chosen = (name: Tunable, drawn: number): number => (fixed.includes(name) ? settings[name] : drawn);
+  // Otherwise each fault lasts for one interval, as that option promises.
+  const variesLengths = settings.hasAllFaults === true || !fixed.includes("faultIntervalUs");
   return {
     durationUs: seconds * secondUs,
     requestsPerSecond: chosen("requestsPerSecond", Math.ceil(rate)),
     clientCount: chosen("clientCount", nodes.length * random.between(2, 6)),
     faultIntervalUs: chosen("faultIntervalUs", Math.round(intervalSeconds * secondUs)),
     faults: [...kinds.filter((kind) => possible.includes(kind)), ...added],
-    // Otherwise each fault lasts for one interval, as that option promises.
-    hasAllFaults: settings.hasAllFaults === true || !fixed.includes("faultIntervalUs"),
-    swarm: { fileStops, victim: victim && { hub, follower }[victim] },
+    hasAllFaults: variesLengths,
+    swarm: { fileStops, victim: victim && { hub, follower }[victim], outlasts: variesLengths && tempo === long },
   };
 }
 

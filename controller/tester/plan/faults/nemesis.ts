@@ -167,8 +167,9 @@ export class Nemesis implements FaultPlan {
     this.#record.leader(known, atUs);
     const { bench, sparesMajority = false, swarm } = this.#settings;
     const random = this.#random;
-    const standIn = this.#standIns.shift() ?? "";
-    this.#standIns.push(standIn);
+    const [standIn = ""] = this.#standIns;
+    // The long faults of a leader and of its follower must hit two different nodes.
+    if (swarm?.outlasts !== true) this.#standIns.push(...this.#standIns.splice(0, 1));
     const leader = swarm?.victim ?? known ?? findHub?.() ?? standIn;
     const followers = this.#standIns.filter((node) => node !== leader);
     const nodes = [leader, ...shuffled(followers, random)];

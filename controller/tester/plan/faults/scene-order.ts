@@ -1,7 +1,7 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../../device/random.ts";
-import { predates, type RunSettings } from "../settings.ts";
+import { predates, type RunSettings, type Swarm } from "../settings.ts";
 import {
   type Drawing,
   drawCrashLoop,
@@ -12,7 +12,7 @@ import {
   withRepeats,
 } from "./exploration.ts";
 import type { NodeFaultKind } from "./kinds.ts";
-import { adapterShapes, type FaultGroup, openingScenes, scenesOf } from "./scenes.ts";
+import { adapterShapes, type FaultGroup, openingScenes, outlastingScenes, scenesOf } from "./scenes.ts";
 
 type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;
 
@@ -43,7 +43,7 @@ export function* scenesInOrder(
     ...timesOf(),
   });
   if (storedFormat === 6) yield* fixedScenes(settings, kinds);
-  else if (settings.swarm !== undefined) yield* swarmOpening(kinds, drawingOf);
+  else if (settings.swarm !== undefined) yield* swarmOpening(settings.swarm, kinds, drawingOf);
   else if (seed === 1) yield* opening(settings, kinds, drawingOf);
   else
     yield* onceEach(
@@ -71,11 +71,16 @@ function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawin
   }
 }
 
-/** The first kind is the run's main one. It begins with the known scenes that combine it with the others, and else alone. */
-function* swarmOpening(kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
+/** The first kind is the run's main one. It begins with its long faults, or the known scenes that combine it with the others. */
+function* swarmOpening(
+  { outlasts }: Swarm,
+  kinds: readonly NodeFaultKind[],
+  drawingOf: DrawingOf,
+): Iterable<FaultGroup> {
   const main = kinds.slice(0, 1);
   const combined = main.flatMap((kind) => scenesOf(kind, kinds)).filter(({ length }) => length > 1);
-  yield* combined.length > 0 ? combined : onceEach(main, drawingOf);
+  const known = outlasts === true ? main.flatMap(outlastingScenes) : combined;
+  yield* known.length > 0 ? known : onceEach(main, drawingOf);
   yield* onceEach(kinds.slice(1), drawingOf);
 }
 

@@ -158,6 +158,14 @@ export const openingScenes: readonly FaultGroup[] = [
   [{ kind: "partition", of: "bridge" }, duplicates],
 ];
 
+/** The leader, and then a follower, is gone for almost two intervals. None for a kind that does not hit single nodes. */
+export function outlastingScenes(kind: NodeFaultKind): readonly FaultGroup[] {
+  return (["leader", "follower"] as const).flatMap((of) => {
+    const shape = shapes.find((each) => each.kind === kind && "of" in each && each.of === of);
+    return shape === undefined ? [] : [[{ ...shape, during: [0, 1.75] }]];
+  });
+}
+
 /** The scenes for the turns of one kind. Those with a second kind need that among `kinds`. */
 export function scenesOf(kind: NodeFaultKind, kinds: readonly NodeFaultKind[]): readonly FaultGroup[] {
   const combined = [stretchedLease("leader"), restartBehindCut, staleCandidates, crashOnFullDisk].filter(
