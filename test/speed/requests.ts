@@ -3,11 +3,12 @@
  * `npm run speed:requests -- [OTHER_CHECKOUT]`. Each figure is the difference between a large job and a small one. Only on Linux.
  */
 
-import { type ChildProcess, spawn } from "node:child_process";
+import { type ChildProcessWithoutNullStreams as Child, spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, readFileSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
+import { text } from "node:stream/consumers";
 import { parseArgs } from "node:util";
 
 /** Does some work that grows with `size`. */
@@ -68,7 +69,7 @@ const files = {
 const folder = mkdtempSync(join(tmpdir(), "adrift-speed-"));
 const log = `${folder}.log`;
 try {
-  for (const [name, text] of Object.entries(files)) writeFileSync(join(folder, name), text);
+  for (const [name, source] of Object.entries(files)) writeFileSync(join(folder, name), source);
   symlinkSync(resolve("node_modules"), join(folder, "node_modules"));
   console.log(`Node ${process.versions.node}, CPU time, median of ${values.rounds} rounds`);
   await compare("request", serveRequests, (checkout, size) =>
@@ -135,12 +136,12 @@ async function withServer(work: (port: string) => Promise<void>): Promise<void> 
 
 function start(...args: string[]) {
   const env = { PATH: process.env["PATH"], PORT: "0", WORK_LOG: log };
-  return spawn(process.execPath, args, { cwd: folder, env, stdio: ["ignore", "pipe", "inherit"] });
+  return spawn(process.execPath, args, { cwd: folder, env, stdio: "pipe" });
 }
 
-async function succeed(child: ChildProcess): Promise<void> {
-  const [output, [status]] = await Promise.all([child.stdout?.toArray(), once(child, "exit")]);
-  if (status !== 0) throw new Error(`${child.spawnargs.join(" ")} ended with status ${status}:\n${output?.join("")}`);
+async function succeed(child: Child): Promise<void> {
+  const [[status], ...output] = await Promise.all([once(child, "exit"), text(child.stdout), text(child.stderr)]);
+  if (status !== 0) throw new Error(`${child.spawnargs.join(" ")} ended with status ${status}:\n${output.join("")}`);
 }
 
 /** Of all descendants that have ended. */

@@ -13,6 +13,7 @@ import { findDoubts, readsAbout } from "../../../check/workloads/doubted-reads.t
 import type { HttpEnding } from "../../../check/workloads/http-calls.ts";
 import { judgeByModel, modelCallOf } from "../../../check/workloads/model-calls.ts";
 import { findNonJson } from "../../../check/workloads/model-misfit.ts";
+import { DrawAhead, type DrawContext } from "./draw-ahead.ts";
 import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
 import type { Doubts, EndDecisions, EndDemands, Requests, Workload } from "./workload.ts";
 
@@ -110,10 +111,16 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
   const doubts: Doubts[] = [];
   let reads: readonly Body[] = [];
   let laterReads: readonly Body[] = [];
-  const draw = (client: number, label: string): Body => {
-    const make = () => check("generate", generate(random.fork(label), { index: requests.length, client, calls }));
-    return run("generate", () => callTwice(`generate, with ${count(calls.length, "ended call")},`, make));
-  };
+  const make = (label: string, contextOf: () => DrawContext): Body =>
+    callTwice(`generate, with ${count(calls.length, "ended call")},`, () =>
+      check("generate", generate(random.fork(label), contextOf())),
+    );
+  const draw = (client: number, label: string): Body =>
+    run("generate", () => make(label, () => ({ index: requests.length, client, calls })));
+  const ahead = new DrawAhead(
+    (context) => make(String(context.index), () => context),
+    (work) => run("generate", work),
+  );
   const take = (request: Body): Body => {
     requests.push(request);
     return request;
@@ -138,7 +145,10 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
     },
   };
   return {
-    next: (client, number = requests.length) => take(draw(client, String(number))),
+    next: (client, number = requests.length) => {
+      const drawn = number === requests.length ? ahead.requestAt(number) : undefined;
+      return take(drawn ?? draw(client, String(number)));
+    },
     completed: (client, call) => calls.push({ ...modelCallOf(call), process: client }),
     final: () => null,
     readBack: () => {
