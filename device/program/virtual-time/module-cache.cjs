@@ -33,9 +33,9 @@ function storeModuleCache() {
   if (missingFile === null) return;
   // A key lists the folders that were searched. Those of the test belong to one node, which may change them.
   const testFolder = dirname(layout.moduleCache);
-  const installed = Object.entries(loader._pathCache ?? {}).filter(
-    ([key, path]) => path.includes(`${sep}node_modules${sep}`) && !(key + path).includes(testFolder),
-  );
+  const installed = Object.entries(loader._pathCache ?? {})
+    .filter(([, path]) => path.includes(`${sep}node_modules${sep}`) || path.startsWith(__dirname))
+    .filter(([key, path]) => !(key + path).includes(testFolder));
   try {
     mkdirSync(layout.moduleCache, { recursive: true });
     writeFileSync(missingFile, JSON.stringify(Object.fromEntries(installed)), { flag: "wx" });

@@ -1,21 +1,22 @@
 import { spawn } from "node:child_process";
-import { realpathSync, writeFileSync } from "node:fs";
+import { mkdirSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
+import type { FileLayout } from "../protocol/files.ts";
 import { prelude, scenarios } from "./scenarios.fixture.ts";
 
 const preload = fileURLToPath(new URL("preload.cjs", import.meta.url));
 
 /** Runs the body of an asynchronous function, in real time if there is no seed. Returns its result, or the obstacle. */
-async function resultOf(source: string, seed?: number, startMs = 0): Promise<unknown> {
+async function resultOf(source: string, seed?: number, startMs = 0, variables = {}): Promise<unknown> {
   const cwd = realpathSync(temporaryFolder());
   const print = `console.log(JSON.stringify({ body: { result: await (async () => { ${source} })() } }));`;
   writeFileSync(join(cwd, "program.mjs"), prelude + print);
   const virtual = seed !== undefined && { NODE_OPTIONS: `-r ${JSON.stringify(preload)}`, ADRIFT_SEED: String(seed) };
-  const env = { ...process.env, ...virtual, ADRIFT_AT: String(startMs), ADRIFT_DATA: join(cwd, "data") };
+  const env = { ...process.env, ...virtual, ...variables, ADRIFT_AT: String(startMs), ADRIFT_DATA: join(cwd, "data") };
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
@@ -171,4 +172,28 @@ test.each([
   ["reads its input without process.stdin", "await wait(1); fs.readSync(0, Buffer.alloc(1));"],
 ])("a program that %s asks for real time", async (activity, source) => {
   expect(await resultOf(source, 1)).toBe(`the program ${activity}`);
+});
+
+test("a later start cannot notice the cache of modules, and still finds the changes in its node's own packages", async () => {
+  const [testFolder, installed] = [realpathSync(temporaryFolder()), realpathSync(temporaryFolder())];
+  const [moduleCache, data] = [join(testFolder, "node-compile-cache"), join(testFolder, "data")];
+  const folders = { moduleCache, data, project: data, copyRoot: data, originals: [] };
+  const layout: FileLayout = { node: "n0", start: 1, journal: join(testFolder, "journal"), ...folders };
+  const install = (folder: string, file: string) => {
+    mkdirSync(join(folder, "node_modules/part"), { recursive: true });
+    writeFileSync(join(folder, "node_modules", file), `module.exports = ${JSON.stringify(file)};`);
+  };
+  const source = `
+    const { createRequire } = await import("node:module");
+    const parts = ${JSON.stringify([installed, data])}.map((folder) => createRequire(folder + "/main.js")("part"));
+    await promisify(setTimeout)(0);
+    fs.writeFileSync("file", "a");
+    return { parts, seen: [fs.statSync("file").mtimeMs, Math.random(), String(process.hrtime.bigint())] };`;
+  const start = () => resultOf(source, 1, 0, { ADRIFT_FILES: JSON.stringify(layout) });
+  for (const folder of [installed, data]) install(folder, "part/index.js");
+  const first = await start();
+  expect(readdirSync(moduleCache)).toContain(`paths-${process.version}.json`);
+  expect(await start()).toEqual(first);
+  install(data, "part.js");
+  expect(await start()).toMatchObject({ parts: ["part/index.js", "part.js"] });
 });
