@@ -1,4 +1,4 @@
-/** Tests a learner's nodes with one seed after the other, until one fails. */
+/** Tests a learner's nodes with several seeds, until one fails. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -159,7 +159,7 @@ async function runFile(
     runHere(plan, { kind: "module", program, output }, null, watcher, tools);
   const asProcesses = (command: ProgramCommand) =>
     runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
-  return (await tryInProcess(file, inProcess, tools)) ?? withCommand(file, tools.cleanup, asProcesses);
+  return (await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses);
 }
 
 /** Runs the seeds or the stage on this machine. */

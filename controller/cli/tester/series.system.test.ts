@@ -68,6 +68,16 @@ test.each([
   await expect.poll(() => readdirSync(temporary).filter((name) => /^adrift-(series|\w{4})-/.test(name))).toEqual([]);
 });
 
+test("a function in Adrift's own process leaves the log of the stored run", async () => {
+  const { start } = await project({
+    "node.mjs": 'export default () => (console.log("started"), { ping: () => ({}) });',
+    "ping.mjs":
+      'export default { initial: 0, step: (state) => ({ state }) }; export const generate = () => ({ type: "ping" });',
+  });
+  const { run, runs } = JSON.parse((await endOf(start("test --json --model ping.mjs node.mjs"))).out);
+  expect([runs, readFileSync(join(run, "n0.log"), "utf8")]).toEqual([6, "started\n"]);
+});
+
 test("runs do not disturb each other through a file outside the project", async () => {
   const file = JSON.stringify(join(base, "keys.json"));
   const shared = `

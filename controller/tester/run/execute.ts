@@ -73,12 +73,12 @@ export async function executeRun(
   const ledgers = new TimestampLedgers(tools.cleanup);
   const log = new TimedLog();
   const record = (guard: Guard | null) => {
-    const addLine = (node: string, line: string): void => log.add(node, driver.run.world.nowUs, line);
-    if (program.kind === "module" && program.output !== undefined) program.output.onLine = addLine;
     const onErrorLine = (node: string, line: string): void => {
-      addLine(node, line);
+      log.add(node, driver.run.world.nowUs, line);
       tools.onErrorLine?.(node, line);
     };
+    if (program.kind === "module" && program.output !== undefined)
+      program.output.target = { logFolder: tools.logFolder, onErrorLine };
     const driver: RunDriver = new RunDriver(
       { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
       startHostOf(program, settings, data, ledgers, { ...tools, onErrorLine }),

@@ -24,8 +24,6 @@ export type SeriesPlan = {
   readonly fixed: readonly Tunable[];
   /** Missing if all runs must be in this process. */
   readonly workers?: WorkerPlan | undefined;
-  /** Default: one for each core, as far as the memory allows. */
-  readonly laneCount?: number;
 };
 
 /** What a series runs. */
@@ -55,15 +53,12 @@ export async function runSeries(plan: SeriesPlan, parts: SeriesParts): Promise<R
   }
 }
 
-/** A program that runs within this process is done before a worker has started. */
-function startWorkers(
-  { workers, laneCount }: SeriesPlan,
-  { program, settings, watcher }: SeriesParts,
-): readonly WorkerLane[] {
+/** One lane for each core, as far as the memory allows. The runs of a program within this process are too quick to gain from them. */
+function startWorkers({ workers }: SeriesPlan, { program, settings, watcher }: SeriesParts): readonly WorkerLane[] {
   if (workers === undefined || program.kind !== "command") return [];
   const memoryMib = Math.min(totalmem(), process.constrainedMemory() || Infinity) / 2 ** 20;
   const fitting = Math.floor(memoryMib / 2 / (laneMib.worker + settings.bench.boards.length * laneMib.node));
-  const length = (laneCount ?? Math.min(availableParallelism(), fitting, lanesMax)) - 1;
+  const length = Math.min(availableParallelism(), fitting, lanesMax) - 1;
   return Array.from({ length }, () => new WorkerLane(workers, program, (text) => watcher.write?.(text)));
 }
 

@@ -5,9 +5,9 @@ import { LogFile } from "../../../bench/local/log-file.ts";
 import type { AsyncWatch } from "./async-watch.ts";
 
 /** Where the output of nodes goes. */
-export type LogTarget = {
+type LogTarget = {
   readonly logFolder: string;
-  readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
+  onErrorLine(node: string, line: string): void;
 };
 
 /** A turn's further output is dropped, so that an endless loop cannot fill the memory. */
@@ -15,18 +15,16 @@ const turnBytesMax = 4 << 20;
 
 /** Replaces `write` of standard output and error, for calls from the program. Calls from Adrift pass through. */
 export class CapturedOutput {
-  /** Also gets each line. Each run replaces it, since the program outlives its runs. */
-  onLine: LogTarget["onErrorLine"];
+  /** Each run replaces it, since the program outlives its runs. `null` before the first. */
+  target: LogTarget | null = null;
   readonly #watch: AsyncWatch;
-  readonly #logs: LogTarget | undefined;
   readonly #restorers: (() => void)[] = [];
   /** The output since the last flush, and its size. */
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
 
-  constructor(watch: AsyncWatch, logs: LogTarget | undefined) {
+  constructor(watch: AsyncWatch) {
     this.#watch = watch;
-    this.#logs = logs;
     for (const stream of [process.stdout, process.stderr]) this.#capture(stream);
   }
 
@@ -34,13 +32,11 @@ export class CapturedOutput {
   flush(node: string): void {
     if (this.#bytes === 0) return;
     const bytes = this.take();
-    if (this.#logs === undefined) return;
-    const { logFolder, onErrorLine } = this.#logs;
+    if (this.target === null) return;
+    const { logFolder, onErrorLine } = this.target;
     new LogFile(join(logFolder, `${node}.log`)).append(bytes);
     for (const line of bytes.toString().split(/\r?\n/)) {
-      if (line.trim() === "") continue;
-      this.onLine?.(node, line);
-      onErrorLine?.(node, line);
+      if (line.trim() !== "") onErrorLine(node, line);
     }
   }
 

@@ -20,7 +20,7 @@ import type { ProgramCommand } from "../command.ts";
 import { OutsideWorld } from "../failures.ts";
 import { AsyncWatch } from "./async-watch.ts";
 import { watchBuiltIns } from "./built-ins.ts";
-import { CapturedOutput, type LogTarget } from "./captured-output.ts";
+import { CapturedOutput } from "./captured-output.ts";
 import { compileProject, foldersOf, type Project } from "./compile-project.ts";
 import { Interrupted, withGuard } from "./guard.ts";
 import { prepareInProcess, type RunModules } from "./in-process.ts";
@@ -41,19 +41,17 @@ export function projectOf(file: FunctionFile): Promise<Project> {
 /**
  * Does work with the program in this process.
  *
- * @param logs Where the nodes' output goes. Without it, that is dropped.
  * @returns `null` as soon as the program turns out to need processes
  * @throws {UserError} if it cannot be loaded
  */
 export async function tryInProcess<Result>(
   file: FunctionFile,
   work: (program: Program, output: CapturedOutput) => Promise<Result>,
-  logs?: LogTarget,
 ): Promise<Result | null> {
   const runModules = await prepareInProcess(await projectOf(file));
   if (runModules === null) return null;
   const watch = new AsyncWatch();
-  const output = new CapturedOutput(watch, logs);
+  const output = new CapturedOutput(watch);
   const undoChanges = watchBuiltIns();
   try {
     const program = await programOf(runModules, file.name, watch);
