@@ -188,7 +188,7 @@ test("a later start cannot notice the cache of modules, and still finds the chan
     const parts = ${JSON.stringify([installed, data])}.map((folder) => createRequire(folder + "/main.js")("part"));
     await promisify(setTimeout)(0);
     fs.writeFileSync("file", "a");
-    return { parts, seen: [fs.statSync("file").mtimeMs, Math.random(), String(process.hrtime.bigint())] };`;
+    return { parts, seen: [fs.statSync("file").mtimeMs, crypto.randomUUID(), String(process.hrtime.bigint())] };`;
   const start = () => resultOf(source, 1, 0, { ADRIFT_FILES: JSON.stringify(layout) });
   for (const folder of [installed, data]) install(folder, "part/index.js");
   const first = await start();
