@@ -64,7 +64,7 @@ ${stepsHtml(reported)}
 ${lastErrors(reported)}
 ${suspectStops(reported).map(diskHtml)}
 ${isPageFirst ? null : trusted(framePlace)}
-${judged.story.length === 0 ? null : markup`<section><h2>Messages</h2><div class="scrolled">${diagram(reported)}</div></section>`}
+${judged.story.length === 0 ? null : markup`<section class="${isPageFirst ? "still" : ""}"><h2>Messages</h2><div class="scrolled">${diagram(reported)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
 ${testPlots(reported)}
 <div class="columns">

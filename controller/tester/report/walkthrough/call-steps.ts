@@ -66,7 +66,7 @@ function requestStep({ client, node, request, invokedAtUs, isFinal }: Call): Ste
 
 function endingSteps(call: Call, ofModel: readonly string[]): readonly Step[] {
   const { client, node, answer, outcome, invokedAtUs, completedAtUs, gaveUpAtUs } = call;
-  const remarks = [...outcomeRemarks[outcome], ...ofModel];
+  const remarks = [...(isRead(call) ? [] : outcomeRemarks[outcome]), ...ofModel];
   if (answer !== null && completedAtUs !== null) {
     const text = answerText(call.request, answer);
     return [
@@ -107,6 +107,10 @@ function lateSteps(call: Call, last: Flight | undefined): readonly Step[] {
 /** The model's state after a call that may have changed it. */
 function modelRemarks(call: Call, { promise, calls }: Focus): readonly string[] {
   const note = promise?.deadEnd?.notes[calls.indexOf(call)] ?? "";
-  const isRead = call.isFinal || call.request["method"] === "GET" || note === "state unchanged";
-  return isRead || !note.startsWith("state") ? [] : [`the model's ${note.replace("state ", "state is now ")}`];
+  const isChange = !isRead(call) && !call.isFinal && note.startsWith("state") && note !== "state unchanged";
+  return isChange ? [`the model's ${note.replace("state ", "state is now ")}`] : [];
+}
+
+function isRead({ request }: Call): boolean {
+  return request["method"] === "GET";
 }

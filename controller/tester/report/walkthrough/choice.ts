@@ -18,7 +18,7 @@ export type Choice = {
 const smallRunMax = 12;
 const relatedMax = 3;
 const faultsMax = 6;
-const detailedCallsMax = 300;
+const detailedCallsMax = 200;
 
 /** All of a small run, and of a large one what concerns the failure. */
 export function chooseBrief(records: StoredRecords, focus: Focus): Choice {

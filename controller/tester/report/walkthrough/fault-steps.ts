@@ -16,7 +16,7 @@ const stall = ["TCP connections stall without an error, and resume afterwards"];
 /** The effects on connections, which the steps cannot show. */
 const socketRemarks: Readonly<Record<string, readonly string[]>> = {
   "power-cut": ["its peers get no close or reset, so their connections stay half open"],
-  pause: ["it reads what arrives meanwhile when it continues"],
+  pause: ["messages to it wait until it continues"],
   cut: stall,
   partition: stall,
   "one-way": stall,

@@ -1,49 +1,36 @@
 /** Chooses the messages between nodes that a walkthrough shows. Most are routine, such as heartbeats. */
 
 import { countLeading, groupBy } from "../../../../device/lists.ts";
+import type { Body } from "../../../../device/node/message.ts";
 import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { grouped, seconds } from "../../../base/words.ts";
 import { type Call, keyOf } from "../../../check/workloads/calls.ts";
-import { isHttpResponse } from "../../../check/workloads/http-calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import { isClient } from "../../clients/clients.ts";
+import { bodyOf } from "../../clients/unanswered.ts";
 import { spanOf } from "../../verdict/answers.ts";
 import { bodyText, flightRemark } from "../../verdict/body-text.ts";
 import { lossReasons } from "../../verdict/judge.ts";
 import { isOfSocket } from "../../verdict/socket-traffic.ts";
 import { answerText, labelOf, textLengthMax } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
+import { type Candidate, candidatesOf, exchangesOf, isReply } from "./exchanges.ts";
 import type { Focus } from "./focus.ts";
 import type { Step, StoredRecords } from "./model.ts";
 import { rareWordsOf, wordsOf } from "./rare-words.ts";
 
-/** A message and its reply, which are shown or left out together. */
-type Exchange = { readonly first: Flight; reply?: Flight };
-
-/** An exchange that stands for its repeats. */
-type Candidate = Exchange & {
-  readonly times: number;
-  readonly lastUs: number;
-  /** Whether no earlier exchange was the same. */
-  readonly isNew: boolean;
-  /** How many of its kind precede it since the last anchor; 0 for the last one too. */
-  readonly rank: number;
-};
-
 /** Of a flood, only the end is searched. */
 const flightsMax = 60_000;
-const exchangesMax = { ofLowScore: 10, brief: 16, detailed: 500 };
-const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -5 };
-/** Neither a routine message during a call nor the third of its kind is worth a step, unless there is little else. */
+const exchangesMax = { ofLowScore: 10, brief: 16, detailed: 250 };
+const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -6 };
+/** Neither a routine message during a call nor one among many of its kind is worth a step, unless there is little else. */
 const briefScoreMin = 5;
 const rankPenaltyMax = 4;
-/** Fewer equal messages may be retries, whose order matters. */
-const foldedMin = 4;
 /** A node that answers first may still have to connect before it sends. */
 const afterwardsUs = 5_000;
 
-/** @param anchors The other steps. Repeats are folded only between two of them. */
+/** @param anchors The other steps. */
 export function messageSteps(
   records: StoredRecords,
   focus: Focus,
@@ -55,9 +42,9 @@ export function messageSteps(
   const flights = all.filter(({ by, message }) => !isClient(by) && !isClient(message.dest)).slice(-flightsMax);
   const timesUs = anchors.map(({ atUs }) => atUs).sort((one, other) => one - other);
   const scoreOf = scoring(records, focus, choice, all);
-  const ranked = candidatesOf(exchangesOf(flights), timesUs)
+  const ranked = candidatesOf(exchangesOf(flights.filter((flight) => !choice.isBrief || !isTcpDetail(flight))), timesUs)
     .map((candidate) => ({ candidate, score: scoreOf(candidate) }))
-    .sort((one, other) => other.score - one.score);
+    .sort((one, other) => other.score - one.score || other.candidate.lastUs - one.candidate.lastUs);
   const isWorthShowing = (score: number, place: number): boolean =>
     score >= briefScoreMin || (score > 0 && place < exchangesMax.ofLowScore);
   const chosen = choice.isBrief
@@ -67,46 +54,11 @@ export function messageSteps(
   return flights.flatMap((flight) => steps.get(flight) ?? []);
 }
 
-function exchangesOf(flights: readonly Flight[]): readonly Exchange[] {
-  const exchanges: Exchange[] = [];
-  const open = new Map<string, Exchange>();
-  for (const flight of flights) {
-    const { by, message } = flight;
-    const { dest, body } = message;
-    const route = `${body["method"]} ${body["path"]}`;
-    const request = isReply(flight) ? open.get(`${dest} ${by} ${body.in_reply_to ?? route}`) : undefined;
-    if (request !== undefined && request.reply === undefined) request.reply = flight;
-    else {
-      const exchange = { first: flight };
-      exchanges.push(exchange);
-      open.set(`${by} ${dest} ${body.msg_id ?? route}`, exchange);
-    }
-  }
-  return exchanges;
-}
-
-function candidatesOf(exchanges: readonly Exchange[], anchorsUs: readonly number[]): readonly Candidate[] {
-  const seen = new Set<string>();
-  const kindOf = ({ first }: Exchange): string => {
-    const gap = countLeading(anchorsUs, (atUs) => atUs <= first.atUs);
-    return [gap, first.by, first.message.dest, first.lost, first.message.body.type].join(" ");
-  };
-  return [...groupBy(exchanges, kindOf).values()].flatMap((ofKind) => {
-    const contents = [...groupBy(ofKind, contentOf)];
-    return contents.flatMap(([content, equal], at) => {
-      const isNew = !seen.has(content);
-      seen.add(content);
-      const rank = at === contents.length - 1 ? 0 : at;
-      const common = { isNew, rank, lastUs: equal.at(-1)?.first.atUs ?? 0 };
-      if (equal.length < foldedMin) return equal.map((exchange) => ({ ...exchange, ...common, times: 1 }));
-      return equal.slice(0, 1).map((exchange) => ({ ...exchange, ...common, times: equal.length }));
-    });
-  });
-}
-
-function contentOf({ first, reply }: Exchange): string {
-  const texts = [first, reply].map((flight) => flight && [bodyText(flight.message.body, textLengthMax), flight.lost]);
-  return JSON.stringify([first.by, first.message.dest, texts]);
+/** Whether a loss has no effect that a program could see: TCP repeats what noise drops, and a repeat may outlive its connection. */
+function isTcpDetail(flight: Flight): boolean {
+  const { lost, isRetransmitted = false, message } = flight;
+  const isTcp = isOfSocket(flight) && message.body.type?.startsWith("UDP") !== true;
+  return isTcp && (lost === "noise" || (lost !== null && isRetransmitted));
 }
 
 function scoring(
@@ -115,7 +67,7 @@ function scoring(
   { calls, faults }: Choice,
   all: readonly Flight[],
 ): (candidate: Candidate) => number {
-  const words = rareWordsOf(focus.calls, records.calls);
+  const words = rareWordsOf(calls, records.calls);
   const beginUs = Math.min(spanOf(calls).fromUs, ...faults.map(({ fromUs }) => fromUs));
   // The other nodes get the same final read, and their work on it adds nothing.
   const wrongRequests = new Set(focus.wrong.map(({ request }) => keyOf(request)));
@@ -126,11 +78,12 @@ function scoring(
     all.filter(({ by }) => isClient(by)),
     ({ message }) => message.dest,
   );
-  const servesOtherCall = ({ by, atUs }: Flight): boolean => {
+  /** The request for which a node probably sends a message, unless that is a relevant one. */
+  const otherRequestOf = ({ by, atUs }: Flight): Body | undefined => {
     const toSender = requests.get(by) ?? [];
     const last = toSender[countLeading(toSender, (request) => request.atUs <= atUs) - 1];
-    if (last === undefined || atUs > last.atUs + afterwardsUs) return false;
-    return !relevant.some((call) => call.node === by && isDuring(call, atUs));
+    if (last === undefined || atUs > last.atUs + afterwardsUs) return undefined;
+    return relevant.some((call) => call.node === by && isDuring(call, atUs)) ? undefined : bodyOf(last);
   };
   return ({ first, reply, isNew, rank }) => {
     const { by, message, atUs } = first;
@@ -138,14 +91,18 @@ function scoring(
     const ends = [by, message.dest];
     const isDuringCall = relevant.some((call) => ends.includes(call.node) && isDuring(call, atUs));
     const sharesWord = flights.some(({ message: { body } }) => wordsOf(body).some((word) => words.has(word)));
+    const other = otherRequestOf(first);
+    // A message for another request can still carry the data in question, unless that request is a read.
+    const isAside =
+      other !== undefined && (!sharesWord || other["method"] === "GET" || wrongRequests.has(keyOf(other)));
     const score =
       (isDuringCall && (isNew || sharesWord) ? weights.duringCall : 0) +
       (sharesWord && atUs >= beginUs ? weights.sharesWord : 0) +
       (flights.some(({ lost }) => lost !== null) ? weights.lost : 0) +
       (isNew && atUs >= beginUs ? weights.isNew : 0) +
       (ends.includes(focus.node) ? weights.atFailedNode : 0) +
-      (servesOtherCall(first) ? weights.servesOtherCall : 0);
-    return score - Math.min(rank, rankPenaltyMax);
+      (isAside ? weights.servesOtherCall : 0);
+    return score - Math.min(rank, sharesWord ? rankPenaltyMax / 2 : rankPenaltyMax);
   };
 }
 
@@ -181,8 +138,4 @@ function stepOf(flight: Flight, remarks: readonly string[]): Step {
     ...(arrivedUs !== null && { arrivedUs }),
     ...(arrivedUs === null && { loss: lost === null ? "it is still on its way at the end" : lossReasons[lost] }),
   };
-}
-
-function isReply({ message: { body } }: Flight): boolean {
-  return body.in_reply_to !== undefined || isHttpResponse(body);
 }

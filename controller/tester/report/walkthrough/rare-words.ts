@@ -17,13 +17,15 @@ export function rareWordsOf(calls: readonly Call[], all: readonly Call[]): Reado
   return new Set([...words].filter((word) => (counts.get(word) ?? 0) <= countMax));
 }
 
-/** The distinct words and numbers in the values of a message. */
+/** The distinct words, numbers and paths in the values of a message. The end of its own path is often a key. */
 export function wordsOf(body: Body): readonly string[] {
   const values = Object.entries(body).flatMap(([field, value]) => (envelope.has(field) ? [] : leavesOf(value)));
-  return [...new Set(values.join(" ").match(/[\p{L}\p{N}_-]+/gu))];
+  const { path } = body;
+  const ofPath = typeof path === "string" ? [path, path.replace(/\?.*/s, "").replace(/.*\//s, "")] : [];
+  return [...new Set([...ofPath, ...(values.join(" ").match(/[\p{L}\p{N}_/-]+/gu) ?? [])])];
 }
 
-const envelope = new Set(["type", "msg_id", "in_reply_to", "method", "status", "bytes", "headers"]);
+const envelope = new Set(["type", "msg_id", "in_reply_to", "method", "path", "status", "bytes", "headers"]);
 
 function leavesOf(value: unknown): readonly string[] {
   return typeof value === "object" && value !== null ? Object.values(value).flatMap(leavesOf) : [String(value)];

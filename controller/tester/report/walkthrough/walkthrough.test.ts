@@ -87,3 +87,13 @@ test("the finding names the long silence, and what the steps omit", () => {
     "The steps omit 499 requests and some messages between nodes.",
   ]);
 });
+
+test("given two equal open requests between nodes, then a response is assigned to neither", () => {
+  const route = { method: "POST", path: "/copy" };
+  const requests = [10, 20].map((atUs) => toReplica(atUs, { type: "POST /copy", ...route }));
+  const message = { src: "n1", dest: "n0", body: { type: "http", ...route, status: 204 } };
+  const response: Flight = { kind: "message", atUs: 200, by: "n1", message, arrivedUs: 300, lost: null };
+  const steps = walkthroughOf({ ...largeRun(), events: [...requests, response] }).detailed.slice(1, 4);
+  expect(steps.map(({ text }) => text)).toEqual(["POST /copy", "POST /copy", "POST /copy → 204"]);
+  expect(new Set(steps.map(({ exchange }) => exchange)).size).toBe(3);
+});
