@@ -24,7 +24,7 @@ async function repeated({ repeat }) {
 }
 
 describe("given a store that forgets in a crash", () => {
-  test.each(["crash,pause", "all --time-limit 12 --rate 10"])(
+  test.each(["crash,pause --runs 1", "all --time-limit 12 --rate 10"])(
     "then one write and one fault are left of %s",
     async (faults) => {
       const result = await runs.test(store, forgetful, `--seed 3 --nemesis ${faults}`);
