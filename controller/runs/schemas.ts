@@ -92,7 +92,12 @@ const draw = z.object({
   faultIntervalUs: z.int().min(1),
   faults: z.array(z.custom<NodeFaultKind>(isText)),
   hasAllFaults: z.boolean(),
-  swarm: z.object({ fileStops: amount, victim: z.string().optional(), outlasts: z.boolean().optional() }),
+  swarm: z.object({
+    fileStops: amount,
+    stopsAtReplacements: z.boolean().optional(),
+    victim: z.string().optional(),
+    outlasts: z.boolean().optional(),
+  }),
 });
 
 /** The content of `requests.json`. */

@@ -12,6 +12,7 @@ import { recordedOptions } from "../../experiment/file/schema.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import type { DrawnEntry } from "../../tester/plan/faults/kinds.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
+import { variantOf } from "../../tester/shrink/variant.ts";
 import type { TestPlan } from "../../tester/test.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
 import type { TestOptions } from "./test-options.ts";
@@ -45,13 +46,14 @@ export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedRu
 function experimentText(testRun: ReportedRun, { words, options, ...test }: Test, folder: string): string {
   const { result, seed, shrunk, series } = testRun;
   const settings = { ...test.settings, ...series?.draw };
+  const variant = shrunk?.variant ?? variantOf(result, settings);
   const { bin, model, network, memoryLimit, startLimit, allowLostWrites } = options;
   const kind = model === undefined ? options.workload : undefined;
   const document = new Document();
   const inOneLine = (value: unknown, comment?: string) =>
     Object.assign(document.createNode(value, { flow: true }), { comment: comment && ` ${comment}` });
   const tried = kindsTried(result);
-  const keepsAll = result.failure !== null || shrunk !== undefined;
+  const keepsAll = result.failure !== null || variant.slots !== undefined || shrunk !== undefined;
   const linesOf = (wanted: DrawnEntry["list"]) =>
     result.drawn
       ?.filter(({ list, kind }) => list === wanted && (kind === undefined || tried.has(kind) || keepsAll))
@@ -65,14 +67,15 @@ function experimentText(testRun: ReportedRun, { words, options, ...test }: Test,
     ...{ network, memoryLimit, allowLostWrites },
     startLimit: startLimit && `${startLimit}s`,
     latency: options.latency ? `${options.latency}ms` : undefined,
-    duration: formatDurationUs((shrunk?.variant ?? settings).durationUs),
+    duration: formatDurationUs(variant.durationUs),
     seed,
     workload: inOneLine({ kind, clients: settings.clientCount, operationsPerSecond: settings.requestsPerSecond }),
     faults: linesOf("faults"),
     recorded: {
       allFaults: test.settings.hasAllFaults,
       ...Object.fromEntries(Object.entries(options).filter(([option]) => option in recordedOptions)),
-      ...(shrunk && { availability: undefined, requests: shrunk.variant.slots?.map((slot) => inOneLine(slot)) }),
+      ...((shrunk ?? series) && { availability: undefined }),
+      requests: variant.slots?.map((slot) => inOneLine(slot)),
       leaders: linesOf("leaders"),
       newKeys: linesOf("newKeys"),
       stops: linesOf("stops"),

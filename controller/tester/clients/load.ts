@@ -3,7 +3,7 @@
 import type { Random } from "../../../device/random.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import type { Call } from "../../check/workloads/calls.ts";
+import { type Call, endOf } from "../../check/workloads/calls.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
@@ -24,6 +24,9 @@ const pollEveryUs = 10_000;
 const hangPollUs = 1_000_000;
 /** In real time, when a run tries some final reads. That is usually before its first fault. */
 const realReadSampleUs = 600_000;
+
+/** The requests of a rush, and the bounds of its length. That follows the slower ones among the latest `samples` successes. */
+const rush = { requests: 5, usMin: 300, usMax: 100_000, samples: 20, quantile: 0.8 } as const;
 
 /** The parts of a run that its load uses. */
 export type LoadParts = {
@@ -68,6 +71,8 @@ export class Load {
   readonly readSample: Call[] = [];
   readonly #settings: RunSettings;
   readonly #parts: LoadParts;
+  /** For the times and the clients of requests. */
+  readonly #random: Random;
   readonly #nodes: readonly string[];
   readonly #clientStates: readonly ClientState[];
   /** The requests that were sent, without the final ones. */
@@ -82,6 +87,8 @@ export class Load {
   constructor(settings: RunSettings, parts: LoadParts) {
     this.#settings = settings;
     this.#parts = parts;
+    // With numbers of its own, a run stays the same when recorded slots replace these choices.
+    this.#random = settings.swarm === undefined ? parts.random : parts.random.fork("load");
     this.#nodes = settings.bench.boards.map(({ name }) => name);
     this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
       index,
@@ -119,6 +126,22 @@ export class Load {
     return this.#finishingSinceUs === null ? 0 : this.#parts.world.nowUs - this.#finishingSinceUs;
   }
 
+  /**
+   * Sends a few more requests, and returns the time after which each is at another point of its work. A request takes
+   * milliseconds, so a fault at a random time would hardly ever fall between two of its steps.
+   */
+  readonly rush = (): number => {
+    const { queue, nowUs } = this.#parts.world;
+    const latest = this.calls.filter(({ outcome }) => outcome === "ok").slice(-rush.samples);
+    const latencies = latest.map((call) => endOf(call) - call.invokedAtUs).sort((one, other) => one - other);
+    const usualUs = latencies[Math.floor(rush.quantile * latencies.length)] ?? 0;
+    const spanUs = Math.min(Math.max(usualUs, rush.usMin), rush.usMax);
+    const stepUs = Math.floor(spanUs / rush.requests);
+    const firstUs = nowUs + this.#random.between(1, stepUs);
+    for (let at = 0; at < rush.requests; at += 1) queue.at(firstUs + at * stepUs, () => this.#requestOneMore());
+    return spanUs;
+  };
+
   /** See `Requests.writeApart`. */
   readonly writeApart = (isOn: boolean): void => this.#parts.requests.writeApart?.(isOn);
 
@@ -154,7 +177,7 @@ export class Load {
   #scheduleRandom(endUs: number): void {
     const { requestsPerSecond } = this.#settings;
     if (requestsPerSecond <= 0) return;
-    const { world, random } = this.#parts;
+    const [{ world }, random] = [this.#parts, this.#random];
     // A quarter of the requests come right after another one, since many errors need two at the same time.
     const meanUs = 1_000_000 / requestsPerSecond;
     const gapUs = random.chance(1, 4)
@@ -164,8 +187,7 @@ export class Load {
     if (atUs >= endUs) return;
     world.queue.at(atUs, () => {
       if (this.#phase !== "working") return;
-      this.#owed += 1;
-      this.#request();
+      this.#requestOneMore();
       this.#scheduleRandom(endUs);
     });
   }
@@ -193,17 +215,23 @@ export class Load {
     });
   }
 
+  #requestOneMore(): void {
+    if (this.#phase !== "working") return;
+    this.#owed += 1;
+    this.#request();
+  }
+
   /** Lets a free client send a request, if one is due. */
   #request(): void {
     if (this.#phase !== "working") return;
-    const { liars, random, isOutOfReach } = this.#parts;
+    const { liars, isOutOfReach } = this.#parts;
     // Answers of a liar would mean nothing.
     const free = this.#clientStates.filter(({ isBusy, node }) => !isBusy && !liars.has(node) && !isOutOfReach?.(node));
     const named = free.find(({ due }) => due.length > 0);
     if (named !== undefined) this.#send(named, named.due.shift());
     else if (this.#owed > 0 && free.length > 0) {
       this.#owed -= 1;
-      this.#send(random.pick(free));
+      this.#send(this.#random.pick(free));
     }
   }
 

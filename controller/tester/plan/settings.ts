@@ -65,6 +65,8 @@ export type RunSettings = {
 export type Swarm = {
   /** About how many stops at file operations it has. Each costs the start of a process. */
   readonly fileStops: number;
+  /** Whether those stops only follow operations that replace data. */
+  readonly stopsAtReplacements?: boolean | undefined;
   /** If set, faults hit no other node. A restart of another could repair their damage, as when a primary sends everything again. */
   readonly victim?: string | undefined;
   /** Whether its first faults must outlast timeouts. Otherwise their lengths are drawn. */

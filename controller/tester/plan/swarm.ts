@@ -34,14 +34,16 @@ type Tempo = { readonly seconds: number; readonly intervalSeconds: number; reado
 /** Requests overlap even if each takes only milliseconds. */
 const burst: Tempo = { seconds: 1, intervalSeconds: 0.3, requests: 130 };
 /** Many faults, for kinds that act at once. */
-const quick: Tempo = { seconds: 3, intervalSeconds: 0.4, requests: 130 };
+const quick: Tempo = { seconds: 3, intervalSeconds: 0.4, requests: 80 };
 /** Few faults, for kinds that start many processes. */
-const brief: Tempo = { seconds: 3, intervalSeconds: 1.2, requests: 90 };
-const short: Tempo = { seconds: 8, intervalSeconds: 2, requests: 100 };
+const brief: Tempo = { seconds: 3, intervalSeconds: 1.2, requests: 60 };
+const short: Tempo = { seconds: 8, intervalSeconds: 2, requests: 80 };
 /** Faults outlast leases and slow timeouts. */
 const long: Tempo = { seconds: 90, intervalSeconds: 20, requests: 150 };
 /** Only one scene, near the end. It leaves the rest to stops at file operations. */
 const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
+/** The same, with time for work that a node does only now and then. */
+const uptime: Tempo = { seconds: 70, intervalSeconds: 135, requests: 120 };
 
 type Profile = {
   readonly tempo: Tempo;
@@ -67,9 +69,11 @@ const profiles: readonly Profile[] = [
   { tempo: short, kinds: ["pause"], isMixed: true },
   { tempo: brief, kinds: ["power-cut"] },
   { tempo: short, kinds: ["noise"] },
+  { tempo: uptime, kinds: ["crash", "power-cut"], victim: "hub", fileStops: 8 },
   { tempo: long, kinds: ["pause"] },
   { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },
   { tempo: short, kinds: ["clock-jump", "partition"] },
+  { tempo: brief, kinds: ["crash", "clock-jump"], victim: "hub" },
   { tempo: short, kinds: ["one-way"], isMixed: true },
   { tempo: quick, kinds: ["clock-jump", "noise"] },
 ];
@@ -133,7 +137,12 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
     faultIntervalUs: chosen("faultIntervalUs", Math.round(intervalSeconds * secondUs)),
     faults: [...kinds.filter((kind) => possible.includes(kind)), ...added],
     hasAllFaults: variesLengths,
-    swarm: { fileStops, victim: victim && { hub, follower }[victim], outlasts: variesLengths && tempo === long },
+    swarm: {
+      fileStops,
+      stopsAtReplacements: tempo === uptime,
+      victim: victim && { hub, follower }[victim],
+      outlasts: variesLengths && tempo === long,
+    },
   };
 }
 

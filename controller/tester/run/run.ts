@@ -253,6 +253,7 @@ export class Run {
         : this.doneUs < durationUs && (this.disks.faults.length + 1) * this.#startUps.usualUs < durationUs / 3;
     return new DrawnStops(kinds, seed, random, {
       budget: swarm?.fileStops,
+      isForReplacements: swarm?.stopsAtReplacements,
       successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
       mayStop: (node) => node === (swarm?.victim ?? node) && hasTime() && (sparesMajority !== true || isCalm(node)),
     });
@@ -277,6 +278,7 @@ export class Run {
       findHub: this.#settings.swarm && (() => findHub(this.world.log, this.nodes)),
       startUpUs: this.#startUps.usualUs,
       successes: this.load.successes,
+      rush: this.#settings.swarm && this.load.rush,
       writeApart: this.load.writeApart,
     }));
     this.load.schedule(endUs);

@@ -8,9 +8,10 @@
 
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { hangPromise } from "../verdict/hangs.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
-import { cutAfter, type Variant, type VariantRun, withEarlyEnd } from "./variant.ts";
+import { cutAfter, type Variant, type VariantRun, variantOf, withEarlyEnd } from "./variant.ts";
 
 /** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
 export type Shrinking = Generator<Variant, void, VariantRun | null>;
@@ -26,9 +27,9 @@ export class Shrinker {
   #variant: Variant;
   readonly #tried = new Set<string>();
 
-  constructor(failed: VariantRun, durationUs: number) {
+  constructor(failed: VariantRun, settings: Pick<RunSettings, "durationUs" | "swarm">) {
     this.smallest = failed;
-    this.#variant = failed.variant ?? { durationUs, drawn: failed.result.drawn ?? [] };
+    this.#variant = failed.variant ?? variantOf(failed.result, settings);
   }
 
   *search(): Shrinking {

@@ -12,7 +12,15 @@ import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { kindOfFailure, Shrinker, type Shrinking } from "./shrink.ts";
-import { cutAfter, type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
+import {
+  cutAfter,
+  type RunSize,
+  settingsOfVariant,
+  sizeOf,
+  type Variant,
+  type VariantRun,
+  variantOf,
+} from "./variant.ts";
 
 /** How the original run was made. */
 export type VariantParts = { readonly settings: RunSettings; readonly tools: RunTools; readonly runOne: ExecuteRun };
@@ -61,14 +69,15 @@ async function shrinkWithShortWaits(failed: VariantRun, parts: ShrinkParts): Pro
 
 /** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
 export async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
-  const { workload, durationUs } = parts.settings;
+  const { workload } = parts.settings;
   const suspect = result.faults.length === 0 ? null : suspectOf(result, workload);
   if (suspect === null) return null;
-  const earlier = cutAfter({ durationUs, drawn: result.drawn ?? [] }, suspect.atUs - (result.beganAtUs ?? 0));
-  const mayDecide = earlier.drawn.length > 0 && !worksWithOthers(suspect.message.dest, result);
-  for (const variant of [...(mayDecide ? [earlier] : []), { durationUs, drawn: [] }]) {
+  const whole = variantOf(result, parts.settings);
+  const { drawn: earlier } = cutAfter(whole, suspect.atUs - (result.beganAtUs ?? 0));
+  const mayDecide = earlier.length > 0 && !worksWithOthers(suspect.message.dest, result);
+  for (const drawn of [...(mayDecide ? [earlier] : []), []]) {
     const logs = readLogs(parts.tools.logFolder);
-    const run = await runVariant(variant, parts, parts.tools.watcher);
+    const run = await runVariant({ ...whole, drawn }, parts, parts.tools.watcher);
     // After Ctrl-C the question is open, so the original must not count as valid.
     if (run?.judged.verdict === "invalid" || run?.result.interrupted === true) return run;
     restoreLogs(parts.tools.logFolder, logs);
@@ -77,7 +86,7 @@ export async function confirmHang({ result }: VariantRun, parts: VariantParts): 
 }
 
 async function shrink(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun> {
-  const shrinker = new Shrinker(failed, parts.settings.durationUs);
+  const shrinker = new Shrinker(failed, parts.settings);
   const limit = parts.isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses;
   let attempts = 0;
   const watcher = {

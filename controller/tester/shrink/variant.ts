@@ -54,6 +54,14 @@ export function settingsOfVariant<Settings extends Omit<RunSettings, "seed" | "i
   };
 }
 
+/** The variant that repeats a whole run. In a series, faults add requests, so the seed alone does not determine those. */
+export function variantOf(
+  { drawn = [], script }: RecordedRun,
+  { durationUs, swarm }: Pick<RunSettings, "durationUs" | "swarm">,
+): Variant {
+  return { durationUs, drawn, slots: swarm && script?.slots };
+}
+
 /** The variant without the requests and faults that begin after this time. */
 export function cutAfter({ durationUs, drawn, slots }: Variant, lastUs: number): Variant {
   return {

@@ -30,7 +30,9 @@ import { type Awaited, ServiceWatch } from "./service-watch.ts";
 
 type PlannedChange = {
   atUs: number;
-  readonly awaits: Awaited | undefined;
+  awaits: Awaited | undefined;
+  /** Whether a rush of requests must still precede it. */
+  needsRush?: boolean;
   make(view: RunView, atUs: number): FaultChange | null;
 };
 
@@ -126,15 +128,22 @@ export class Nemesis implements FaultPlan {
     const awaited = change === undefined ? "service" : change.awaits;
     const isEarly = change === undefined && view.isSettling === true;
     if (isEarly || (awaited !== undefined && this.#watch.mustWait(awaited, change?.atUs ?? this.#sceneUs, view))) {
-      for (const each of this.#changes) each.atUs = Math.min(each.atUs + pollEveryUs, this.endUs);
-      this.#sceneUs += pollEveryUs;
+      this.#delay(pollEveryUs);
     } else if (change === undefined) this.#beginScene(view);
-    else {
+    else if (change.needsRush === true && view.rush !== undefined) {
+      Object.assign(change, { needsRush: false, awaits: undefined });
+      this.#delay(view.rush());
+    } else {
       this.#changes.shift();
       this.#watch.note(change.atUs, view);
       return change.make(view, change.atUs);
     }
     return null;
+  }
+
+  #delay(byUs: number): void {
+    for (const each of this.#changes) each.atUs = Math.min(each.atUs + byUs, this.endUs);
+    this.#sceneUs += byUs;
   }
 
   #beginScene(now: RunView): void {
@@ -214,9 +223,10 @@ export class Nemesis implements FaultPlan {
       const actions = [...this.#perform("end", occurrences), ...this.#perform("begin", undoings)];
       return { id, actions, begins: null, ends: true };
     };
+    const awaits = writesFrom === undefined ? moment && awaitedAt[moment] : undefined;
     // A bit flips in a moment, and its server starts again at once.
     this.#changes.push(
-      { atUs: beginUs, awaits: writesFrom === undefined ? moment && awaitedAt[moment] : undefined, make: begin },
+      { atUs: beginUs, awaits, needsRush: moment !== "together" && !shape.isRepeat, make: begin },
       { atUs: kind === "bit-rot" ? beginUs : endUs, awaits: awaitsFailover && "service", make: end },
     );
   }

@@ -15,6 +15,8 @@ export type RunView = {
   readonly startUpUs?: number;
   /** Whether an adapter is still ending a fault of its own. */
   readonly isSettling?: boolean;
+  /** In a series: see `Load.rush`. */
+  readonly rush?: (() => number) | undefined;
   /** See `Requests.writeApart`. */
   readonly writeApart?: (isOn: boolean) => void;
 };

@@ -12,7 +12,14 @@ import {
   withRepeats,
 } from "./exploration.ts";
 import type { NodeFaultKind } from "./kinds.ts";
-import { adapterShapes, type FaultGroup, openingScenes, outlastingScenes, scenesOf } from "./scenes.ts";
+import {
+  adapterShapes,
+  type FaultGroup,
+  openingScenes,
+  outlastingScenes,
+  restartWithOldClock,
+  scenesOf,
+} from "./scenes.ts";
 
 type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;
 
@@ -78,7 +85,9 @@ function* swarmOpening(
   drawingOf: DrawingOf,
 ): Iterable<FaultGroup> {
   const main = kinds.slice(0, 1);
-  const combined = main.flatMap((kind) => scenesOf(kind, kinds)).filter(({ length }) => length > 1);
+  const combined = [...main.flatMap((kind) => scenesOf(kind, kinds)), restartWithOldClock].filter(
+    (scene) => scene.length > 1 && scene.every(({ kind }) => kinds.includes(kind)),
+  );
   const known = outlasts === true ? main.flatMap(outlastingScenes) : combined;
   yield* known.length > 0 ? known : onceEach(main, drawingOf);
   yield* onceEach(kinds.slice(1), drawingOf);

@@ -158,6 +158,12 @@ export const openingScenes: readonly FaultGroup[] = [
   [{ kind: "partition", of: "bridge" }, duplicates],
 ];
 
+/** A program that guards against a clock that goes back may keep that guard only in memory. */
+export const restartWithOldClock: FaultGroup = [
+  { kind: "clock-jump", of: "leader", byUs: -minute, during: [0, 1.5] },
+  { kind: "crash", of: "leader", during: [0.6, 0.8] },
+];
+
 /** The leader, and then a follower, is gone for almost two intervals. None for a kind that does not hit single nodes. */
 export function outlastingScenes(kind: NodeFaultKind): readonly FaultGroup[] {
   return (["leader", "follower"] as const).flatMap((of) => {

@@ -38,6 +38,8 @@ export type StopChoice = {
 export type StopConditions = {
   /** In a series: how many stops this run may have while its nodes work. Their starts get a share of that again. */
   readonly budget?: number | undefined;
+  /** Each stop restarts the timers of periodic work, such as a compaction. If set, stops wait for the operations that end such work. */
+  readonly isForReplacements?: boolean | undefined;
   /** How many requests have succeeded. */
   successes(): number;
   /** Whether a further node may be down now. */
@@ -53,6 +55,7 @@ const successesBetweenStops = 3;
 const stopsMax = { repeating: 10, tearing: 18, all: 24 };
 /** The shares of a budget. The sites of a start come first, and would leave nothing for the others. */
 const budgetShares = { repeating: 0.5, tearing: 0.9, all: 1, ofStarts: 0.15 };
+const replacing: readonly Opportunity["after"][] = ["rename", "truncate", "remove"];
 /** By this factor, the distance between the stops at one site grows. Some runs leave a node alone for long. */
 const growths = [3, 6, 40];
 
@@ -77,6 +80,7 @@ export class DrawnStops implements StopChoice {
 
   choose(opportunity: Opportunity): ReturnType<StopChoice["choose"]> {
     const { node, atUs, after, phase, isDirty } = opportunity;
+    if (this.#conditions.isForReplacements === true && !(phase === "work" && replacing.includes(after))) return null;
     const successes = this.#conditions.successes();
     const isEarly = phase === "work" && successes < successesBetweenStops;
     if (isEarly || this.#isUsedUp(phase, "all") || !this.#conditions.mayStop(node)) return null;
