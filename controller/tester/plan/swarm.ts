@@ -108,8 +108,10 @@ export function drawSeries(basis: SwarmBasis, firstSeed: number): readonly { see
 
 function profilesFor(possible: readonly NodeFaultKind[]): readonly Profile[] {
   if (possible.length === 0) return [burst, short, long].map((tempo) => ({ ...calm, tempo }));
-  const listed = profiles.filter(({ kinds: [main] }) => main === undefined || possible.includes(main));
-  const unlisted = possible.filter((kind) => listed.every(({ kinds: [main] }) => main !== kind));
+  const listed = profiles.filter(
+    (profile) => profile === calm || profile.kinds.some((kind) => possible.includes(kind)),
+  );
+  const unlisted = possible.filter((kind) => listed.every(({ kinds }) => !kinds.includes(kind)));
   return [...listed, ...unlisted.map((kind): Profile => ({ tempo: short, kinds: [kind], isMixed: true }))];
 }
 
