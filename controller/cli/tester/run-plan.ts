@@ -90,9 +90,11 @@ export async function runPlan(
       const [node = "n0"] = finished.result.nodes;
       const isServer = plan.settings.workload.http !== undefined;
       const hasLog = (plan.program.kind !== "file" && !isServer) || existsSync(join(path, `${node}.log`));
+      const isExplained = plan.settings.workload.isUserDefined === true && finished.judged.verdict === "invalid";
+      const shown = isExplained ? "the failure step by step" : "the messages";
       const wrote = isServer ? "printed" : "wrote to standard error";
       const logs = hasLog ? `, and ${node}.log has what ${node} ${wrote}` : "";
-      shell.out.write(`\n${relative(shell.folder, join(path, "report.html"))} shows the messages${logs}.\n`);
+      shell.out.write(`\n${relative(shell.folder, join(path, "report.html"))} shows ${shown}${logs}.\n`);
     }
   }
   addSuite?.(finished);

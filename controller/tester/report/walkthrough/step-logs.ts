@@ -1,15 +1,13 @@
 /** Gives each step of a walkthrough the lines that the nodes printed in it, and until the next step. */
 
 import { appendTo, countLeading, groupBy } from "../../../../device/lists.ts";
-import { printable } from "../../../../device/printable.ts";
-import { shortened } from "../../../base/words.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { LogLine } from "../../run/result.ts";
+import { logText } from "./log-text.ts";
 import type { Step, StepLine, StoredRecords } from "./model.ts";
 
 /** For one node and step: those right after the step, and as many just before the next. */
 const outerLinesMax = 15;
-const lineLengthMax = 500;
 /** A line belongs to a step of its node within this time, even if steps of other nodes come between. */
 const deliveryUs = 1_000;
 
@@ -61,19 +59,15 @@ function condensed(lines: readonly LogLine[]): readonly StepLine[] {
   const runs: { readonly first: LogLine; times: number }[] = [];
   for (const line of lines) {
     const last = runs.at(-1);
-    if (last?.first.line === line.line) last.times += 1;
-    else runs.push({ first: line, times: 1 });
+    const text = logText(line.line);
+    if (last?.first.line === text) last.times += 1;
+    else runs.push({ first: { ...line, line: text }, times: 1 });
   }
   const middle = runs.splice(outerLinesMax, Math.max(0, runs.length - 2 * outerLinesMax));
   const skipped = middle.reduce((sum, { times }) => sum + times, 0);
   return runs.map(({ first, times }, at) => ({
     ...first,
-    line: shortened(printable(withoutColours(first.line)), lineLengthMax),
     times,
     skipped: at === outerLinesMax ? skipped : 0,
   }));
-}
-
-function withoutColours(line: string): string {
-  return line.replaceAll(/\p{Cc}\[[\d;]*m/gu, "").replaceAll("\t", "  ");
 }
