@@ -75,6 +75,7 @@ const profiles: readonly Profile[] = [
   { tempo: short, kinds: ["clock-jump", "partition"] },
   { tempo: brief, kinds: ["crash", "clock-jump"], victim: "hub" },
   { tempo: short, kinds: ["one-way"], isMixed: true },
+  { tempo: quick, kinds: ["partition"] },
   { tempo: quick, kinds: ["clock-jump", "noise"] },
 ];
 
