@@ -4,6 +4,8 @@ import { parseExact } from "../../../../device/node/exact-json.ts";
 
 /** A run's events keep this much of a text. The checksum of its packet covers the rest. */
 const shownBytesMax = 2_000;
+/** More arguments could overflow the stack. */
+const argumentsMax = 8_192;
 
 /** The bytes of such a string. */
 export function bytesOf(data: string): Uint8Array {
@@ -14,7 +16,10 @@ export function bytesOf(data: string): Uint8Array {
 
 /** The string of these bytes. */
 export function dataOf(bytes: Uint8Array): string {
-  return Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length).toString("latin1");
+  let data = "";
+  for (let at = 0; at < bytes.length; at += argumentsMax)
+    data += Reflect.apply(String.fromCharCode, null, bytes.subarray(at, at + argumentsMax));
+  return data;
 }
 
 /** The fields that show a payload in a message: as JSON or text under this name, and otherwise only its size. */
