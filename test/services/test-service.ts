@@ -51,7 +51,10 @@ async function run(words: readonly string[], project: string): Promise<Outcome> 
   const child = spawn(process.execPath, words, { cwd: project, stdio: ["ignore", "pipe", "pipe"] });
   child.stderr.setEncoding("utf8").on("data", (chunk: string) => {
     errors += chunk;
-    if (/shrinking/i.test(errors)) foundSeconds ??= descendantsCpuSeconds();
+    if (foundSeconds !== undefined || !errors.includes("shrinking")) return;
+    foundSeconds = descendantsCpuSeconds();
+    // As Ctrl-C does, this skips the shrinking and keeps the verdict.
+    child.kill("SIGINT");
   });
   const [json] = await Promise.all([text(child.stdout), once(child, "close")]);
   const cpuSeconds = (foundSeconds ?? descendantsCpuSeconds()) - startSeconds;
