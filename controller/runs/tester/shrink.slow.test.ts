@@ -51,6 +51,41 @@ describe("given a store that forgets in a crash", () => {
   });
 });
 
+test("a race that needs certain delays loses the faults and the requests before it", async () => {
+  const model = `export default {
+    initial: 0,
+    step: (state, { type }) => ({ state, output: type === "race" ? true : undefined }),
+  };
+  export const generate = (random) => ({ type: random.chance(1, 2) ? "race" : "idle" });
+  export const mustRecover = false;`;
+  // Goes wrong if four messages arrive in reverse, as one in 24 batches does.
+  const racing = `export default (node) => {
+    const peer = node.ids.find((id) => id !== node.id);
+    const orders = new Map();
+    let isRight = true;
+    return {
+      idle: () => (node.send(peer, { type: "noop" }), {}),
+      noop: () => {},
+      race: () => {
+        const id = node.nowMs;
+        if (id > 2_000) for (const type of ["first", "second", "third", "fourth"]) node.send(peer, { type, id });
+        return { value: isRight };
+      },
+      ...Object.fromEntries(["first", "second", "third", "fourth"].map((type) => [type, ({ id }) => {
+        orders.set(id, [...(orders.get(id) ?? []), type]);
+        if (orders.get(id).join() === "fourth,third,second,first") isRight = false;
+      }])),
+    };
+  };`;
+  const result = await runs.test(
+    model,
+    racing,
+    "--node-count 2 --nemesis pause --nemesis-interval 0.3 --time-limit 6 --rate 50",
+  );
+  expect(result.shrunkFrom.faults).toBeGreaterThan(2);
+  expect([result.verdict, result.faults, result.figures.requests]).toEqual(["invalid", [], 2]);
+});
+
 test("a failure without faults has a command that repeats it, and keeps its kind", async () => {
   const throwing = forgetful
     .replace("(data.set", "(data.size > 1 && node.no.such, data.set")

@@ -81,6 +81,11 @@ export function predates(format: number, { storedFormat = format }: Pick<RunSett
   return storedFormat < format;
 }
 
+/** Whether delays and noise depend only on their moment, as shrinking needs. */
+export function hasStableDelays(settings: Pick<RunSettings, "workload" | "storedFormat">): boolean {
+  return settings.workload.isUserDefined === true && !predates(10, settings);
+}
+
 /** The travel time of messages between nodes, in addition to that of a fast network. */
 export type Latency = { readonly meanMs: number; readonly distribution: LatencyDistribution };
 

@@ -7,7 +7,7 @@ import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { hasTrait } from "../../experiment/fault-kinds.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import { addressVariables, type NodeAddress, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
@@ -137,7 +137,9 @@ function startHostOf(
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
   const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
-  const command = keepsTurns ? inVirtualTime(program.command, settings) : inRealTime(program.command);
+  const delays = hasStableDelays(settings) && { ADRIFT_DELAY_SEED: String(settings.seed) };
+  const given = { ...program.command, environment: { ...program.command.environment, ...delays } };
+  const command = keepsTurns ? inVirtualTime(given, settings) : inRealTime(program.command);
   // A stage decides the fate of each message, which it cannot do for packets.
   const commandOf = (node: string): ProgramCommand =>
     keepsTurns && settings.stageCase === undefined

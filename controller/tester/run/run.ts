@@ -13,7 +13,7 @@ import { Load } from "../clients/load.ts";
 import { findHub } from "../plan/faults/hub.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import { hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import { DiskFaults } from "../world/disk/disk-faults.ts";
@@ -26,6 +26,7 @@ import { StartUps } from "../world/faults/start-ups.ts";
 import { Flood, FloodWatch } from "../world/flood.ts";
 import { travelUs } from "../world/latency.ts";
 import { Liars } from "../world/liars.ts";
+import { byMoment } from "../world/moment-random.ts";
 import { scheduledNoise, Traffic } from "../world/traffic.ts";
 import type { DirectedSettings, Director } from "./director.ts";
 import type { RecordedRun } from "./result.ts";
@@ -74,6 +75,9 @@ export class Run {
     this.#settings = settings;
     this.nodes = bench.boards.map(({ name }) => name);
     this.#flood = new FloodWatch(settings);
+    const forDelays = (purpose: string): Random | null =>
+      hasStableDelays(settings) ? byMoment(random.fork(purpose), () => this.world.nowUs) : null;
+    const forLatency = forDelays("latency");
     this.world = new NodeWorld({
       ids: this.nodes,
       seed,
@@ -97,7 +101,7 @@ export class Run {
         if (event.report.type === "raft_role" && event.report.role === "leader") this.#leader = event.node;
         this.#director?.onReport(event);
       },
-      latencyUs: (drawn) => travelUs(latency, isRealTime, drawn),
+      latencyUs: (drawn) => travelUs(latency, isRealTime, forLatency ?? drawn),
       onSent: (_by, flights) => {
         for (const flight of flights) this.#traffic.fromNode(flight);
       },
@@ -108,11 +112,17 @@ export class Run {
     const noise = () => this.#former?.noise ?? scheduledNoise(executor.noise);
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
-    this.#traffic = new Traffic(settings, world, { random: shared, liars, noise, carry, onDuplicate });
+    this.#traffic = new Traffic(settings, world, {
+      random: forDelays("noise") ?? shared,
+      liars,
+      noise,
+      carry,
+      onDuplicate,
+    });
     this.#sockets = new RunSockets(settings, {
       world,
       traffic: this.#traffic,
-      random: random.fork("sockets"),
+      random: forDelays("sockets") ?? random.fork("sockets"),
       onReady: (node) => this.isReady(node),
       onSend: (node) => this.disks.onSend(node),
       onSent: (message) => this.#flood.count(message.src, message, world.nowUs),

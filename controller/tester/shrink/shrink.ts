@@ -35,7 +35,7 @@ export class Shrinker {
   *search(): Shrinking {
     const whole = { ...this.#variant, slots: this.smallest.result.script?.slots };
     const cuts = endsToTry(this.smallest, whole.durationUs).map((lastUs) => withEarlyEnd(cutAfter(whole, lastUs)));
-    // If all pass, only the faults shrink. Noise, for one, shares its random numbers with the times of the requests.
+    // If all pass, only the faults shrink.
     for (const variant of [...cuts, whole]) if (yield* this.#attempt(variant)) break;
     yield* this.#keepShownRequests();
     for (let before: Variant | null = null; before !== this.#variant; ) {

@@ -9,9 +9,9 @@ const { createHook } = require("node:async_hooks");
 const { agenda } = require("./agenda.cjs");
 const { outputSize } = require("./bench.cjs");
 const { pipe } = require("./pipe.cjs");
-const { createRandom } = require("./seeded.cjs");
+const { createDelayRandom } = require("./seeded.cjs");
 
-const random = createRandom("inbox/");
+const random = createDelayRandom("inbox/", agenda);
 const waiting = { share: 1 / 4, msMax: 5 };
 
 /**

@@ -5,10 +5,10 @@
 const { AsyncResource } = require("node:async_hooks");
 const { agenda } = require("./agenda.cjs");
 const { defined } = require("./defined.cjs");
-const { createRandom } = require("./seeded.cjs");
+const { createDelayRandom } = require("./seeded.cjs");
 const { currentStep, isReleased } = require("./turns.cjs");
 
-const random = createRandom("operations/");
+const random = createDelayRandom("operations/", agenda);
 
 /** Most operations take 1 ms. A slow one can be overtaken by several others. */
 const durationsMs = [1, 1, 1, 1, 1, 1, 2, 5];

@@ -6,15 +6,16 @@
 
 /** @import { AsyncResource } from "node:async_hooks" */
 /** @import { TcpHandle } from "../internals.ts" */
+const { agenda } = require("../agenda.cjs");
 const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
-const { createRandom } = require("../seeded.cjs");
+const { createDelayRandom } = require("../seeded.cjs");
 const { inStep, uv } = require("./handles.cjs");
 const { readSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = defined(nativeBinding("stream_wrap"));
 
-const random = createRandom("sockets/");
+const random = createDelayRandom("sockets/", agenda);
 const shares = { cut: 1 / 8, delayed: 1 / 16 };
 /** The size of Node's reads. */
 const readBytesMax = 64 << 10;
