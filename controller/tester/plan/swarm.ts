@@ -43,7 +43,7 @@ const long: Tempo = { seconds: 90, intervalSeconds: 20, requests: 150 };
 /** Only one scene, near the end. It leaves the rest to stops at file operations. */
 const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
 /** The same, with time for work that a node does only now and then. */
-const uptime: Tempo = { seconds: 70, intervalSeconds: 135, requests: 120 };
+const uptime: Tempo = { seconds: 70, intervalSeconds: 120, requests: 120 };
 
 type Profile = {
   readonly tempo: Tempo;
@@ -70,7 +70,7 @@ const profiles: readonly Profile[] = [
   { tempo: brief, kinds: ["power-cut"] },
   { tempo: short, kinds: ["noise"] },
   { tempo: uptime, kinds: ["crash", "power-cut"], victim: "hub", fileStops: 8 },
-  { tempo: long, kinds: ["pause"] },
+  { tempo: long, kinds: ["pause", "crash"] },
   { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },
   { tempo: short, kinds: ["clock-jump", "partition"] },
   { tempo: brief, kinds: ["crash", "clock-jump"], victim: "hub" },

@@ -5,6 +5,7 @@ import { createRandom } from "../../../../device/random.ts";
 import { createFaultInjector } from "../../../experiment/fault-injector.ts";
 import { faultActions } from "../../../experiment/planner/fault-actions.ts";
 import { meshBench } from "../node-bench.ts";
+import { drawSeries } from "../swarm.ts";
 import { nodeFaultKinds, survivableFaultKinds } from "./kinds.ts";
 import { Nemesis } from "./nemesis.ts";
 import type { FaultChange } from "./plan.ts";
@@ -29,6 +30,7 @@ function changesOf(options, successesAt = (atUs) => atUs, leaderAt = () => "n2")
       leader: leaderAt(atUs, changes),
       successes,
       writeApart,
+      rush: options.rush,
       startUpUs: options.startUpUs,
     });
     if (change !== null) changes.push({ ...change, atUs, writesApart });
@@ -39,6 +41,13 @@ function changesOf(options, successesAt = (atUs) => atUs, leaderAt = () => "n2")
 }
 
 const beginsOf = (...given) => changesOf(...given).filter(({ begins }) => begins !== null);
+const seriesOf = (firstSeed) => {
+  const settings = { bench: meshBench(5), faults: [], hasAllFaults: true };
+  return drawSeries({ settings, fixed: [], warmUpUs: 0, hub: "n3" }, firstSeed).map(({ seed, draw }) => ({
+    seed,
+    ...draw,
+  }));
+};
 const reachOf = (node, actions) => nodes.length - actions.filter(({ from }) => from === node).length;
 
 test("partitions have Jepsen's shapes, and the first puts the leader into a minority", () => {
@@ -181,7 +190,8 @@ test.each([1, 2, 3])(
     const triples = nodes.flatMap((one, at) =>
       nodes.slice(at + 1).map((two) => nodes.filter((node) => node !== one && node !== two)),
     );
-    const changes = changesOf({ hasAllFaults: true, sparesMajority: true, seed, durationUs: 400 * second });
+    const long = { hasAllFaults: true, sparesMajority: true, seed, durationUs: 400 * second };
+    const changes = [long, ...seriesOf(seed).map((run) => ({ ...long, ...run }))].flatMap((run) => changesOf(run));
     for (const { kind, board, from, to } of changes.flatMap(({ actions }) => actions)) {
       if (["kill", "powerOff", "pause"].includes(kind)) stopped.add(board);
       if (["start", "resume"].includes(kind)) stopped.delete(board);
@@ -251,4 +261,30 @@ test("an adapter's faults come early with seed 1, and overlap with Adrift's with
       return [...active.values()].includes("adapter:crash") ? [...active.values()] : [];
     });
   expect(overlapping).toEqual(expect.arrayContaining([...survivableFaultKinds]));
+});
+
+test("given a run of a series with a victim, then no other node is stopped", () => {
+  for (const run of seriesOf(1).filter(({ swarm }) => swarm.victim !== undefined)) {
+    const actions = changesOf({ ...run, faults: run.faults.slice(0, -1) }).flatMap((change) => change.actions);
+    expect(new Set(actions.map(({ board }) => board))).toEqual(new Set([run.swarm.victim]));
+  }
+});
+
+test("given a long run of a series, then the leader and a follower are each gone for 35 s, and a node starts meanwhile", () => {
+  const run = seriesOf(1).find(({ swarm, faults }) => swarm.outlasts && faults.includes("pause"));
+  const changes = changesOf({ ...run, faults: ["pause", "crash"] });
+  expect(changes.map(({ atUs, actions: [{ kind, board }] }) => `${atUs / second} ${kind} ${board === "n2"}`)).toEqual([
+    "10 pause true",
+    "13 kill false",
+    "13.2 start false",
+    "45 resume true",
+    "50 pause false",
+    "85 resume false",
+  ]);
+});
+
+test("given a rush of requests before a fault, then the fault waits for it, and keeps its length", () => {
+  const timesOf = (rush) => changesOf({ faults: ["pause"], rush }).map(({ atUs }) => atUs);
+  const [begin, end] = timesOf(undefined);
+  expect(timesOf(() => 700).slice(0, 2)).toEqual([begin + 700, end + 700]);
 });

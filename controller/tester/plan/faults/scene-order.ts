@@ -88,7 +88,7 @@ function* swarmOpening(
   const combined = [...main.flatMap((kind) => scenesOf(kind, kinds)), restartWithOldClock].filter(
     (scene) => scene.length > 1 && scene.every(({ kind }) => kinds.includes(kind)),
   );
-  const known = outlasts === true ? main.flatMap(outlastingScenes) : combined;
+  const known = outlasts === true ? outlastingScenes(drawingOf(kinds).sparesMajority ? main : kinds) : combined;
   yield* known.length > 0 ? known : onceEach(main, drawingOf);
   yield* onceEach(kinds.slice(1), drawingOf);
 }

@@ -164,11 +164,15 @@ export const restartWithOldClock: FaultGroup = [
   { kind: "crash", of: "leader", during: [0.6, 0.8] },
 ];
 
-/** The leader, and then a follower, is gone for almost two intervals. None for a kind that does not hit single nodes. */
-export function outlastingScenes(kind: NodeFaultKind): readonly FaultGroup[] {
-  return (["leader", "follower"] as const).flatMap((of) => {
+/** A node that starts while another is gone may give up on it for good. */
+const coldStart: Shape = { kind: "crash", of: "follower", during: [0.15, 0.16] };
+
+/** The first kind takes the leader away for almost two intervals, and then a follower. None if it does not hit single nodes. */
+export function outlastingScenes([kind, ...others]: readonly NodeFaultKind[]): readonly FaultGroup[] {
+  return (["leader", "follower"] as const).flatMap((of): FaultGroup[] => {
     const shape = shapes.find((each) => each.kind === kind && "of" in each && each.of === of);
-    return shape === undefined ? [] : [[{ ...shape, during: [0, 1.75] }]];
+    const further = of === "leader" && others.includes(coldStart.kind) ? [coldStart] : [];
+    return shape === undefined ? [] : [[{ ...shape, during: [0, 1.75] }, ...further]];
   });
 }
 

@@ -46,3 +46,20 @@ test("a recorded stop waits for its time, its node and its operation, and happen
   expect(kinds).toEqual([undefined, undefined, undefined, "power-cut", undefined]);
   expect(choice.missed).toEqual([never]);
 });
+
+test("given a budget, then frequent sites leave a part of it to a rare one, and a run for replacements has only those", () => {
+  const rename = { ...write, after: "rename", site: "rename" } as const;
+  const opportunities = [...Array(900).fill(write), rename, rename];
+  const stopsWith = (limits) => {
+    let successes = 0;
+    const conditions = { successes: () => successes, mayStop: () => true, ...limits };
+    const choice = new DrawnStops(["crash"], 1, createRandom(1), conditions);
+    return opportunities.flatMap((opportunity, at) => {
+      successes = at;
+      return choice.choose(opportunity) === null ? [] : opportunity.after;
+    });
+  };
+  expect(stopsWith({ budget: 4 })).toEqual(["write", "write", "rename"]);
+  expect(stopsWith({ budget: 0 })).toEqual([]);
+  expect(stopsWith({ budget: 4, isForReplacements: true })).toEqual(["rename"]);
+});
