@@ -17,7 +17,7 @@ export type SeriesProgress = {
 export type SeriesWatcher = Pick<RunWatcher, "isInterrupted"> & { onSeries?(progress: SeriesProgress): void };
 
 /** The lanes of a test. */
-export type Lanes = { readonly own: RunJob; readonly workers: readonly Pick<WorkerLane, "ready" | "run">[] };
+export type Lanes = { readonly own: RunJob; readonly workers: readonly WorkerLane[] };
 
 /** A job with what it has found. */
 export type EndedJob = JobResult & { readonly job: Job; readonly isFromWorker: boolean };
@@ -52,7 +52,7 @@ export class Dispatch {
       isFromWorker: false,
     });
     const ownWork = this.#work(runHere, () => true);
-    const useWorker = async (worker: Lanes["workers"][number]): Promise<void> => {
+    const useWorker = async (worker: WorkerLane): Promise<void> => {
       let isUsable = await Promise.race([worker.ready, ownWork.then(() => false)]);
       const runThere = async (job: Job, watcher: RunWatcher): Promise<EndedJob> => {
         const result = await worker.run(job, watcher);

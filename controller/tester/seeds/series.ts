@@ -47,7 +47,8 @@ export async function runSeries(plan: SeriesPlan, parts: SeriesParts): Promise<R
     const jobs = await planJobs(plan, parts);
     const own = localLane(parts.settings, parts);
     const ended = await runJobs(jobs, { own, workers }, parts);
-    return await conclude(ended, jobs.length, (job) => own(job, parts.tools.watcher), parts);
+    const sharesFiles = ended.some(({ digest }) => (digest.result.outsideChanges ?? []).length > 0);
+    return await conclude(ended, jobs.length, { own, workers: sharesFiles ? [] : workers }, parts);
   } finally {
     await Promise.all(workers.map((worker) => worker.end()));
   }
@@ -99,12 +100,10 @@ async function runJobs(
   return new Dispatch(jobs, watcher).run({ ...lanes, workers: [] });
 }
 
-type RunAgain = (job: Job) => Promise<{ readonly run?: SeedRun | undefined }>;
-
 async function conclude(
   ended: readonly EndedJob[],
   of: number,
-  runAgain: RunAgain,
+  lanes: Lanes,
   parts: SeriesParts,
 ): Promise<ReportedRun> {
   const having = (wanted: string) => ended.find(({ digest }) => digest.verdict === wanted);
@@ -114,7 +113,7 @@ async function conclude(
   const digests = ended.map((each) => each.digest);
   const { difference, repeats } = chosen.run.result.hasThreads === true ? digest : first.digest;
   const compared = { difference, ...(repeats !== undefined && { repeats }) };
-  const run = await finish(chosen, { ...chosen.run, ...compared }, runAgain, parts);
+  const run = await finish(chosen, { ...chosen.run, ...compared }, lanes, parts);
   const virtualUs = digests.reduce((sum, each) => sum + each.virtualUs, 0);
   const joined = digest.verdict === "invalid" ? undefined : joinRuns(digest, digests);
   return {
@@ -129,14 +128,15 @@ async function conclude(
 }
 
 /** Shrinks the run to report, and leaves its logs in the test's folder. */
-async function finish(chosen: EndedJob, run: SeedRun, runAgain: RunAgain, parts: SeriesParts): Promise<SeedRun> {
+async function finish(chosen: EndedJob, run: SeedRun, { own, workers }: Lanes, parts: SeriesParts): Promise<SeedRun> {
   const { job, isFromWorker } = chosen;
   const takeLogs = () => restoreLogs(parts.tools.logFolder, readLogs(job.logFolder));
   takeLogs();
-  const small = await shrinkRun(run, { ...parts, settings: settingsOfJob(parts.settings, job) });
+  const screeners = workers.map((worker) => worker.screenerFor(job));
+  const small = await shrinkRun(run, { ...parts, screeners, settings: settingsOfJob(parts.settings, job) });
   if (small.result !== run.result || !isFromWorker || !isRepeatable(run.result)) return small;
   // A program may send its own paths, and those of a worker's nodes are not the ones that a replay will have.
-  const { run: again } = await runAgain({ ...job, isFirst: false });
+  const { run: again } = await own({ ...job, isFirst: false }, parts.tools.watcher);
   if (again?.judged.verdict !== run.judged.verdict || again.result.interrupted) return run;
   takeLogs();
   return again;

@@ -1,15 +1,21 @@
 /** A lane in a process of its own: the test's side, and the worker's. */
 
 import type { Serializable } from "node:child_process";
+import { mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
 import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import { Child, forkModule } from "../../base/child/child.ts";
 import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { RunWatcher } from "../run/driver.ts";
 import { executeRun, type NodeProgram } from "../run/execute.ts";
+import type { Outcome, Screener, Trial } from "../shrink/screening.ts";
+import { screenVariant } from "../shrink/variant-runs.ts";
 import type { RunDemands } from "../verdict/judge.ts";
 import type { WrittenFiles } from "../world/disk/node-directory.ts";
-import { type Job, type JobResult, localLane } from "./lane.ts";
+import { type Job, type JobResult, localLane, settingsOfJob } from "./lane.ts";
+import type { SeedParts } from "./seed-run.ts";
 
 /** A workload has functions, so a worker must build it itself. `module` does that from `setup`, and calls `serveLane`. */
 export type WorkerPlan = { readonly module: URL; readonly setup: Serializable };
@@ -17,6 +23,7 @@ export type WorkerPlan = { readonly module: URL; readonly setup: Serializable };
 type Order<Setup = Serializable> =
   | { readonly kind: "begin"; readonly setup: Setup; readonly program: NodeProgram }
   | { readonly kind: "run"; readonly job: Job }
+  | { readonly kind: "screen"; readonly job: Job; readonly trial: Trial }
   | { readonly kind: "interrupt" }
   | { readonly kind: "end" };
 
@@ -26,6 +33,7 @@ export type WorkerMessage =
   | { readonly kind: "print"; readonly text: string }
   | { readonly kind: "progress"; readonly doneUs: number; readonly finishingUs: number | undefined }
   | { readonly kind: "result"; readonly json: string; readonly writtenFiles: readonly WrittenFiles[] }
+  | { readonly kind: "outcome"; readonly outcome: Outcome | null }
   | { readonly kind: "failed" };
 
 /** The test's side of a worker. */
@@ -51,15 +59,32 @@ export class WorkerLane {
 
   /** `null` if the job has thrown an error there, or the worker has died. The test's own lane then meets that error itself. */
   async run(job: Job, watcher: RunWatcher): Promise<JobResult | null> {
+    const message = await this.#ask({ kind: "run", job }, watcher);
+    return message?.kind === "result" ? resultOf(message) : null;
+  }
+
+  /** Tries variants of this job's run. */
+  screenerFor(job: Job): Screener {
+    return {
+      isIdle: () => this.#isIdle,
+      screen: async (trial, watcher) => {
+        const message = await this.#ask({ kind: "screen", job, trial }, watcher);
+        return message?.kind === "outcome" ? message.outcome : null;
+      },
+    };
+  }
+
+  /** Returns the last message about an order. */
+  async #ask(order: Order, watcher: RunWatcher): Promise<WorkerMessage | null> {
     this.#isIdle = false;
-    this.#child.send({ kind: "run", job });
+    this.#child.send(order);
     for (;;) {
       const message = await this.#child.receive();
       if (message?.kind === "print") this.#print(message.text);
       else if (message?.kind === "progress") watcher.onProgress(message.doneUs, message.finishingUs);
       else {
         this.#isIdle = message !== null;
-        return message?.kind === "result" ? resultOf(message) : null;
+        return message;
       }
       if (watcher.isInterrupted()) this.#child.send({ kind: "interrupt" });
     }
@@ -94,29 +119,37 @@ export type Rebuild<Setup> = (
 /** The worker's side: follows the orders of its parent. */
 export function serveLane<Setup>(send: (message: WorkerMessage) => void, rebuild: Rebuild<Setup>): void {
   const cleanup = new CleanupProcess();
-  let runJob: ReturnType<typeof localLane> | null = null;
+  const logFolder = mkdtempSync(join(tmpdir(), "adrift-series-"));
+  cleanup.remove(logFolder);
+  /** `null` until the model file is loaded. */
+  let parts: (SeedParts & { readonly settings: TestSettings }) | null = null;
   let isInterrupted = false;
   const watcher: RunWatcher = {
     onProgress: (doneUs, finishingUs) => send({ kind: "progress", doneUs, finishingUs }),
     isInterrupted: () => isInterrupted,
   };
+  const begin = async (setup: Setup, program: NodeProgram): Promise<void> => {
+    // The test has shown what the model file prints while it loads.
+    const { settings, demands } = await rebuild(setup, (text) => parts && send({ kind: "print", text }));
+    parts = {
+      settings: { ...settings, isRealTime: false },
+      runOne: (seeded, tools) => executeRun(seeded, program, tools),
+      tools: { cleanup, logFolder, watcher },
+      demands,
+      mayShrink: true,
+    };
+    send({ kind: "ready" });
+  };
   const follow = async (order: Order<Setup>): Promise<void> => {
     isInterrupted = order.kind === "interrupt";
-    if (order.kind === "begin") {
-      // The test has shown what the model file prints while it loads.
-      const { settings, demands } = await rebuild(order.setup, (text) => runJob && send({ kind: "print", text }));
-      runJob = localLane(
-        { ...settings, isRealTime: false },
-        {
-          runOne: (seeded, tools) => executeRun(seeded, order.program, tools),
-          tools: { cleanup, logFolder: "", watcher },
-          demands,
-          mayShrink: true,
-        },
-      );
-      send({ kind: "ready" });
-    } else if (order.kind === "run" && runJob !== null) send(messageOf(await runJob(order.job, watcher)));
-    else if (order.kind === "end") {
+    if (order.kind === "begin") await begin(order.setup, order.program);
+    if (parts === null) return;
+    if (order.kind === "run") send(messageOf(await localLane(parts.settings, parts)(order.job, watcher)));
+    if (order.kind === "screen") {
+      const settings = settingsOfJob(parts.settings, order.job);
+      send({ kind: "outcome", outcome: await screenVariant(order.trial, { ...parts, settings }) });
+    }
+    if (order.kind === "end") {
       await cleanup.release();
       process.exit(0);
     }

@@ -11,10 +11,15 @@ import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { hangPromise } from "../verdict/hangs.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
-import { cutAfter, type Variant, type VariantRun, variantOf, withEarlyEnd } from "./variant.ts";
+import { cutAfter, keyOfVariant, type Variant, type VariantRun, variantOf, withEarlyEnd } from "./variant.ts";
 
-/** Yields the variants to run. Receives their runs, or `null` for one that could not be completed. */
-export type Shrinking = Generator<Variant, void, VariantRun | null>;
+/** A variant to run, and some that follow if it passes. */
+export type Attempt = { readonly variant: Variant; readonly following: Iterable<Variant> };
+
+/** Receives the run of each attempt, or `null` for one that has passed elsewhere or could not be completed. */
+export type Shrinking = Generator<Attempt, void, VariantRun | null>;
+
+type List = "drawn" | "slots";
 
 /** A guess: how long after a write the fault comes that loses it. */
 const lossUsMax = 200_000;
@@ -49,9 +54,7 @@ export class Shrinker {
 
   /** Tries once more without each fault. A search that was stopped early may have left some that no longer matter. */
   *dropSingleFaults(): Shrinking {
-    for (const entry of this.#variant.drawn.toReversed()) {
-      yield* this.#attempt({ ...this.#variant, drawn: this.#variant.drawn.filter((other) => other !== entry) });
-    }
+    yield* this.#dropEach("drawn", 1);
   }
 
   /** The calls that an explanation shows often suffice, which saves most attempts. */
@@ -64,20 +67,34 @@ export class Shrinker {
     if (slots !== undefined && slots.length > 0) yield* this.#attempt({ ...this.#variant, slots });
   }
 
-  *#dropStretches(list: "drawn" | "slots"): Shrinking {
+  *#dropStretches(list: List): Shrinking {
     const items = (): readonly unknown[] => this.#variant[list] ?? [];
     for (let size = items().length; size > 0; size = size === 1 ? 0 : Math.ceil(Math.min(size, items().length) / 2)) {
-      for (let end = items().length; end > 0; end -= size) {
-        const rest = items().filter((_, place) => place < end - size || place >= end);
-        yield* this.#attempt({ ...this.#variant, [list]: rest });
-      }
+      yield* this.#dropEach(list, size);
     }
   }
 
-  *#attempt(variant: Variant): Generator<Variant, boolean, VariantRun | null> {
-    const key = JSON.stringify([variant.durationUs, variant.drawn, variant.slots]);
+  /** Tries without each stretch of this size, the last one first. */
+  *#dropEach(list: List, size: number): Shrinking {
+    for (let end = this.#variant[list]?.length ?? 0; end > 0; end -= size) {
+      yield* this.#attempt(this.#without(list, end - size, end), this.#earlier(list, end - size, size));
+    }
+  }
+
+  /** The variants without one of the stretches before this place. */
+  *#earlier(list: List, place: number, size: number): Iterable<Variant> {
+    for (let end = place; end > 0; end -= size) yield this.#without(list, end - size, end);
+  }
+
+  #without(list: List, start: number, end: number): Variant {
+    const items: readonly unknown[] = this.#variant[list] ?? [];
+    return { ...this.#variant, [list]: items.filter((_, place) => place < start || place >= end) };
+  }
+
+  *#attempt(variant: Variant, following: Iterable<Variant> = []): Generator<Attempt, boolean, VariantRun | null> {
+    const key = keyOfVariant(variant);
     if (this.#tried.has(key)) return false;
-    const run = yield variant;
+    const run = yield { variant, following };
     this.#tried.add(key);
     if (run === null || kindOfFailure(run.judged) !== kindOfFailure(this.smallest.judged)) return false;
     [this.smallest, this.#variant] = [run, variant];

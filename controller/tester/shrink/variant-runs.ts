@@ -11,7 +11,8 @@ import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
-import { kindOfFailure, Shrinker, type Shrinking } from "./shrink.ts";
+import { type Outcome, type Screener, Screening, type Trial } from "./screening.ts";
+import { type Attempt, kindOfFailure, Shrinker, type Shrinking } from "./shrink.ts";
 import {
   cutAfter,
   type RunSize,
@@ -29,6 +30,7 @@ export type VariantParts = { readonly settings: RunSettings; readonly tools: Run
 export type ShrinkParts = VariantParts & {
   /** Whether the program runs in this process, where an attempt takes milliseconds. */
   readonly isInProcess: boolean;
+  readonly screeners?: readonly Screener[];
   /** Called several times a second, with the share of the attempts that are used up. */
   onShrinking(share: number, smallest: RunSize): void;
 };
@@ -59,9 +61,8 @@ async function shrinkWithShortWaits(failed: VariantRun, parts: ShrinkParts): Pro
   const waitedUs = (events.at(-1)?.atUs ?? 0) - (beganAtUs ?? 0) - settings.durationUs;
   if (demands === undefined || demands.recoveryMs <= shortWaitMs || waitedUs < 1_000 * demands.recoveryMs) return null;
   const logs = readLogs(tools.logFolder);
-  const workload = { ...settings.workload, demands: { ...demands, recoveryMs: shortWaitMs } };
-  const small = await shrink(failed, { ...parts, settings: { ...settings, workload } });
-  const confirmed = small === failed || !small.variant ? null : await runVariant(small.variant, parts, tools.watcher);
+  const small = await shrink(failed, parts, shortWaitMs);
+  const confirmed = small === failed || !small.variant ? null : await runVariant(small.variant, parts);
   if (confirmed !== null && kindOfFailure(confirmed.judged) === kindOfFailure(failed.judged)) return confirmed;
   restoreLogs(tools.logFolder, logs);
   return null;
@@ -77,7 +78,7 @@ export async function confirmHang({ result }: VariantRun, parts: VariantParts): 
   const mayDecide = earlier.length > 0 && !worksWithOthers(suspect.message.dest, result);
   for (const drawn of [...(mayDecide ? [earlier] : []), []]) {
     const logs = readLogs(parts.tools.logFolder);
-    const run = await runVariant({ ...whole, drawn }, parts, parts.tools.watcher);
+    const run = await runVariant({ ...whole, drawn }, parts);
     // After Ctrl-C the question is open, so the original must not count as valid.
     if (run?.judged.verdict === "invalid" || run?.result.interrupted === true) return run;
     restoreLogs(parts.tools.logFolder, logs);
@@ -85,28 +86,56 @@ export async function confirmHang({ result }: VariantRun, parts: VariantParts): 
   return null;
 }
 
-async function shrink(failed: VariantRun, parts: ShrinkParts): Promise<VariantRun> {
+/** Runs a variant for the search of another process. */
+export async function screenVariant({ variant, recoveryMs }: Trial, parts: VariantParts): Promise<Outcome | null> {
+  const run = await runVariant(variant, { ...parts, settings: withRecovery(parts.settings, recoveryMs) });
+  return run === null || run.result.interrupted
+    ? null
+    : { kind: kindOfFailure(run.judged), weight: weightOf(run.result) };
+}
+
+/** @param recoveryMs Replaces that of the model file. */
+async function shrink(failed: VariantRun, parts: ShrinkParts, recoveryMs?: number): Promise<VariantRun> {
+  const { tools, isInProcess, screeners = [] } = parts;
   const shrinker = new Shrinker(failed, parts.settings);
-  const limit = parts.isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses;
+  const limit = isInProcess ? attemptsMax.inProcess : attemptsMax.withProcesses;
   let attempts = 0;
   const watcher = {
     onProgress: () => parts.onShrinking(attempts / limit, sizeOf(shrinker.smallest.result)),
-    isInterrupted: parts.tools.watcher.isInterrupted,
+    isInterrupted: tools.watcher.isInterrupted,
   };
-  let kept = { run: failed, logs: readLogs(parts.tools.logFolder) };
+  const attemptParts = { ...parts, settings: withRecovery(parts.settings, recoveryMs), tools: { ...tools, watcher } };
+  const screening = new Screening(screeners, recoveryMs, watcher);
+  const attempt = async ({ variant, following }: Attempt): Promise<VariantRun | null> => {
+    const outcome = await screening.outcomeOf(variant);
+    if (outcome !== null && outcome.kind !== kindOfFailure(failed.judged)) {
+      attempts += outcome.weight;
+      return null;
+    }
+    if (outcome === null) screening.begin(following);
+    const run = await runVariant(variant, attemptParts);
+    // Ctrl-C within a program in this process does not reach the watcher.
+    attempts += run?.result.interrupted === true ? limit : weightOf((run ?? shrinker.smallest).result);
+    return run;
+  };
+  let kept = { run: failed, logs: readLogs(tools.logFolder) };
   const follow = async (search: Shrinking, untilAttempts: number): Promise<void> => {
     for (let next = search.next(); next.done !== true && attempts < untilAttempts && !watcher.isInterrupted(); ) {
-      const run = await runVariant(next.value, parts, watcher);
-      // Ctrl-C within a program in this process does not reach the watcher.
-      attempts += run?.result.interrupted === true ? limit : weightOf(run?.result ?? shrinker.smallest.result);
+      const run = await attempt(next.value);
       next = search.next(run);
-      if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(parts.tools.logFolder) };
+      if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(tools.logFolder) };
     }
   };
   await follow(shrinker.search(), searchShare * limit);
   await follow(shrinker.dropSingleFaults(), limit);
-  restoreLogs(parts.tools.logFolder, kept.logs);
+  restoreLogs(tools.logFolder, kept.logs);
   return kept.run;
+}
+
+function withRecovery(settings: RunSettings, recoveryMs: number | undefined): RunSettings {
+  const { workload } = settings;
+  if (recoveryMs === undefined || workload.demands === undefined) return settings;
+  return { ...settings, workload: { ...workload, demands: { ...workload.demands, recoveryMs } } };
 }
 
 function weightOf({ events, nodes }: RecordedRun): number {
@@ -119,12 +148,8 @@ function hasSameSize(one: VariantRun, other: VariantRun): boolean {
 }
 
 /** `null` if the variant cannot be run, which must not cost the user the verdict on the original. */
-async function runVariant(
-  variant: Variant,
-  parts: VariantParts,
-  watcher: RunTools["watcher"],
-): Promise<VariantRun | null> {
-  const { cleanup, logFolder } = parts.tools;
+async function runVariant(variant: Variant, parts: VariantParts): Promise<VariantRun | null> {
+  const { cleanup, logFolder, watcher } = parts.tools;
   restoreLogs(logFolder, []);
   try {
     const settings = settingsOfVariant(parts.settings, variant);

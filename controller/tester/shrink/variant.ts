@@ -59,7 +59,13 @@ export function variantOf(
   { drawn = [], script }: RecordedRun,
   { durationUs, swarm }: Pick<RunSettings, "durationUs" | "swarm">,
 ): Variant {
-  return { durationUs, drawn, slots: swarm && script?.slots };
+  // A model file has no keys of its own for the time around a fault.
+  return { durationUs, drawn: drawn.filter(({ list }) => list !== "newKeys"), slots: swarm && script?.slots };
+}
+
+/** A text that is the same for equal variants. */
+export function keyOfVariant({ durationUs, drawn, slots }: Variant): string {
+  return JSON.stringify([durationUs, drawn, slots]);
 }
 
 /** The variant without the requests and faults that begin after this time. */
