@@ -89,6 +89,8 @@ const usualWarmUpSeconds = 1.5;
 const requestShares = { min: 0.2, max: 10 } as const;
 /** With a fixed interval, a run has time for this many. */
 const intervalsMin = 4;
+/** That of an experiment, as which a failure is repeated. */
+const clientsMax = 100;
 const secondUs = 1_000_000;
 
 /** The seeds of a series, and their draws. A seed gives the same run in whichever series it is. */
@@ -136,7 +138,7 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
   return {
     durationUs: seconds * secondUs,
     requestsPerSecond: chosen("requestsPerSecond", Math.ceil(rate)),
-    clientCount: chosen("clientCount", nodes.length * random.between(2, 6)),
+    clientCount: chosen("clientCount", Math.min(nodes.length * random.between(2, 6), clientsMax)),
     faultIntervalUs: chosen("faultIntervalUs", Math.round(intervalSeconds * secondUs)),
     faults: [...kinds.filter((kind) => possible.includes(kind)), ...added],
     hasAllFaults: variesLengths,
