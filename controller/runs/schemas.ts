@@ -94,9 +94,10 @@ const draw = z.object({
   hasAllFaults: z.boolean(),
   swarm: z.object({
     fileStops: amount,
-    stopsAtReplacements: z.boolean().optional(),
+    stopsAtReplacements: z.boolean(),
     victim: z.string().optional(),
-    outlasts: z.boolean().optional(),
+    rushes: z.boolean(),
+    outlasts: z.boolean(),
   }),
 });
 

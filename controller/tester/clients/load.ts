@@ -87,7 +87,7 @@ export class Load {
   constructor(settings: RunSettings, parts: LoadParts) {
     this.#settings = settings;
     this.#parts = parts;
-    // With numbers of its own, the probes stay the same when recorded slots replace these choices.
+    // Recorded slots replace these draws. In a series, that must not change the numbers of the probes.
     this.#random = settings.swarm === undefined ? parts.random : parts.random.fork("load");
     this.#nodes = settings.bench.boards.map(({ name }) => name);
     this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({

@@ -66,11 +66,13 @@ export type Swarm = {
   /** About how many stops at file operations it has. Each costs the start of a process. */
   readonly fileStops: number;
   /** Whether those stops only follow operations that replace data. */
-  readonly stopsAtReplacements?: boolean | undefined;
+  readonly stopsAtReplacements: boolean;
   /** If set, faults hit no other node. A restart of another could repair their damage, as when a primary sends everything again. */
   readonly victim?: string | undefined;
+  /** Whether a few further requests precede each fault. */
+  readonly rushes: boolean;
   /** Whether its first faults must outlast timeouts. Otherwise their lengths are drawn. */
-  readonly outlasts?: boolean | undefined;
+  readonly outlasts: boolean;
 };
 
 /** The settings that the runs of a test share. */

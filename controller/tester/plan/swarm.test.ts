@@ -54,7 +54,7 @@ test("options that were given hold in every run", () => {
   const given = { requestsPerSecond: 7, clientCount: 2, faultIntervalUs: 5 * second };
   const fixed = ["requestsPerSecond", "clientCount", "faultIntervalUs"];
   for (const draw of drawsOf({ ...given, hasAllFaults: false, faults: ["crash"] }, { fixed })) {
-    expect(draw).toMatchObject({ ...given, hasAllFaults: false });
+    expect(draw).toMatchObject({ ...given, hasAllFaults: false, swarm: { rushes: false, outlasts: false } });
     expect(draw.durationUs).toBeGreaterThanOrEqual(20 * second);
   }
 });

@@ -89,7 +89,7 @@ const usualWarmUpSeconds = 1.5;
 const requestShares = { min: 0.2, max: 10 } as const;
 /** With a fixed interval, a run has time for this many. */
 const intervalsMin = 4;
-/** That of an experiment, as which a failure is repeated. */
+/** A failure is repeated as an experiment, which allows no more. */
 const clientsMax = 100;
 const secondUs = 1_000_000;
 
@@ -146,6 +146,7 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
       fileStops,
       stopsAtReplacements: tempo === uptime,
       victim: victim && { hub, follower }[victim],
+      rushes: !fixed.includes("requestsPerSecond"),
       outlasts: variesLengths && tempo === long,
     },
   };

@@ -288,7 +288,7 @@ export class Run {
       findHub: this.#settings.swarm && (() => findHub(this.world.log, this.nodes)),
       startUpUs: this.#startUps.usualUs,
       successes: this.load.successes,
-      rush: this.#settings.swarm && this.load.rush,
+      rush: this.#settings.swarm?.rushes === true ? this.load.rush : undefined,
       writeApart: this.load.writeApart,
     }));
     this.load.schedule(endUs);

@@ -1,7 +1,7 @@
 /** Joins the runs of a series into one record, from which its summary and the judgement of all runs together are made. */
 
 import { count } from "../../base/words.ts";
-import type { Call, Judged } from "../../check/workloads/calls.ts";
+import { type Call, type Judged, kept } from "../../check/workloads/calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { Recovery } from "../clients/ending.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
@@ -17,11 +17,7 @@ import type { SeedRun } from "./seed-run.ts";
 /** What a series keeps of each run. Its record has totals instead of events. */
 export type RunDigest = JoinedRuns &
   Pick<SeedRun, "seed" | "difference" | "repeats"> &
-  Pick<JudgedRun, "verdict" | "hangingRequests"> & {
-    readonly virtualUs: number;
-    /** The names of the guarantees that were judged. */
-    readonly promises: readonly string[];
-  };
+  Pick<JudgedRun, "verdict" | "hangingRequests"> & { readonly virtualUs: number };
 
 /** Drops what only the report of this very run would need. */
 export function condense({ result, judged, seed, difference, repeats }: SeedRun, workload: Workload): RunDigest {
@@ -36,7 +32,6 @@ export function condense({ result, judged, seed, difference, repeats }: SeedRun,
     verdict: judged.verdict,
     hangingRequests: judged.hangingRequests,
     virtualUs: events.at(-1)?.atUs ?? 0,
-    promises: judged.promises.map(({ name }) => name),
   };
 }
 
@@ -87,9 +82,9 @@ export function judgeSeries(
   const stalls = new MachineStalls(result);
   const answers = result.calls.filter(({ outcome }) => outcome === "ok").length;
   const reason = `In each run, one order of the calls agrees with real time and with the model: ${count(answers, "answer")} in all.`;
-  const [name] = digests.flatMap(({ promises }) => promises);
   const promises: readonly Judged[] = [
-    ...(name === undefined || answers === 0 ? [] : [{ name, verdict: "valid", reason, calls: [] } as const]),
+    ...last.promises.filter(({ name }) => name === "raft"),
+    ...(answers === 0 ? [] : [kept("linearizable", reason)]),
     ...judgeService(result, demands, stalls, judgeRecovery(result, false, stalls)).map((each) => ({
       ...each,
       calls: [],
