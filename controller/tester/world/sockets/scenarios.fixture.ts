@@ -62,7 +62,9 @@ export const prelude = `
 export const scenarios: Readonly<Record<string, string>> = {
   "connecting and accepting": `
     let accepted;
-    const server = net.createServer((peer) => (accepted = eventsOf(peer.once("data", () => peer.end("pong")))));
+    // The bytes may arrive in several chunks.
+    const answer = (peer) => peer.on("data", (chunk) => chunk.includes("g") && peer.end("pong"));
+    const server = net.createServer((peer) => (accepted = eventsOf(answer(peer))));
     const client = net.connect(await listen(server), host);
     const stateOf = () => [client.connecting, client.pending, client.readyState];
     const states = [stateOf()];
