@@ -117,6 +117,13 @@ describe("each kind of request must work again", () => {
     expect([verdict, recovery.reason]).toEqual(["valid", expect.stringContaining('"setup", so they were not tried')]);
   });
 
+  test("and also a kind that the generator makes only rarely", async () => {
+    const withRare = model("", 'index < 10 || random.chance(1, 200) ? "look" : "put"');
+    const program = service('type === "look" && hasRestarted && 13');
+    const { verdict, recovery } = await tryService(withRare, program, crash("n0"), 1);
+    expect([verdict, recovery.reason]).toEqual(["invalid", expect.stringMatching(/^"look" worked at 1 node before/)]);
+  });
+
   test("a refusal that the data may explain gives no verdict", async () => {
     const { verdict, recovery } = await tryService(
       model(),

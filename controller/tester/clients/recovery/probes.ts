@@ -21,8 +21,11 @@ export type ProbeParts = {
   onCall(client: number, call: Call): void;
 };
 
-/** A node gets no more probes after so many in a row that were not of a missing kind. The generator no longer makes that. */
-const uselessMax = 20;
+/**
+ * A node gets no more probes after so many in a row that were not of a missing kind. The generator no longer makes that. But if
+ * a probe of that kind has failed, it is more likely to be rare.
+ */
+const uselessMax = { untried: 20, failing: 500 } as const;
 /** A node has not given up a kind before it has failed so often, and once after the limit. */
 const failuresMin = 5;
 const pauseUsMin = 50_000;
@@ -67,8 +70,9 @@ export class Probes {
     let [sent, useless] = [0, 0];
     const sendNext = (): void => {
       const index = indexes[sent % indexes.length];
-      const hasWork = [...this.#tallies.values()].some((tally) => isOpen(tally, node));
-      if (index === undefined || !hasWork || useless >= uselessMax) {
+      const open = [...this.#tallies.values()].filter((tally) => isOpen(tally, node));
+      const limit = open.some(({ failing }) => failing.has(node)) ? uselessMax.failing : uselessMax.untried;
+      if (index === undefined || open.length === 0 || useless >= limit) {
         then();
         return;
       }
