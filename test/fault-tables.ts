@@ -93,7 +93,7 @@ function needsOfNodes(kind: keyof typeof faultKinds): readonly string[] {
   const works = (setup: object): boolean => whyImpossible(kind, { ...simulated, ...setup }, true) === null;
   const inSimulator = works({ lacksWallClock: true })
     ? "virtual time"
-    : "[an exported function](../guide/own-node.md#the-same-in-typescript) in the simulator";
+    : "an HTTP server or [an exported function](../guide/own-node.md#the-same-in-typescript) in the simulator";
   return [
     !works({ bench: { boards: [0] }, network: {} }) && "two nodes",
     meansOnBoards(kind, true) === null && "a simulated bench",

@@ -33,6 +33,7 @@ export function experimentSuite(concluded: ConcludedRun, leftovers: readonly str
 /** One run of own nodes, or a whole stage. */
 export function testRunSuite(testRun: ReportedRun, name: string, commandLine: string): Suite {
   const { verdict, promises: cases } = testRun.judged;
-  const run = testRun.runs > 1 && testRun.result.stage === undefined ? `, run ${testRun.runs}` : "";
+  // A stage or a series is one test, whichever of its runs is reported.
+  const run = testRun.runs > 1 && (testRun.result.stage ?? testRun.series) === undefined ? `, run ${testRun.runs}` : "";
   return { name: name + run, className: commandLine + run, verdict, cases, output: testText(testRun, layout) };
 }

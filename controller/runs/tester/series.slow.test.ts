@@ -1,5 +1,7 @@
 /** `adrift test --model` as a series of short runs, with nodes in this process. */
 
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { createModelRuns } from "./model-runs.fixture.ts";
 
@@ -89,6 +91,14 @@ test("a valid test counts the requests and faults of all runs, and stores the la
   expect((await runs.run("replay latest")).status).toBe(0);
   const { out } = await runs.run("test --model model.mjs --node-count 1 node.mjs");
   expect(out).toMatch(/These are the totals of 6 runs, with \d+ s of virtual time\. --seed 7 tries 6 more\./);
+});
+
+test("a series whose options allow only short faults says so, and is one suite for a CI server", async () => {
+  const { caveats } = await runs.test(model, durable(), "--nemesis pause --nemesis-interval 2 --junit results.xml");
+  expect(caveats.join()).toContain("No partition or pause lasted longer than 2.00 s");
+  expect(readFileSync(join(runs.folder, "results.xml"), "utf8").match(/<testsuite name="[^"]*"/g)).toEqual([
+    '<testsuite name="model"',
+  ]);
 });
 
 test.each(["--runs 1", "--test-count 1", "--time-limit 3"])("%s keeps a single run", async (option) => {

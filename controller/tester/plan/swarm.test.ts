@@ -60,8 +60,9 @@ test("options that were given hold in every run", () => {
 });
 
 test("a high rate shortens the runs, and nodes that warm up slowly lengthen them", () => {
-  const fast = drawsOf({ requestsPerSecond: 1_000 }, { fixed: ["requestsPerSecond"] });
-  expect(Math.max(...fast.map(({ durationUs }) => durationUs))).toBeLessThanOrEqual(3 * second);
+  const longestAt = (requestsPerSecond) =>
+    Math.max(...drawsOf({ requestsPerSecond }, { fixed: ["requestsPerSecond"] }).map(({ durationUs }) => durationUs));
+  expect([longestAt(100), longestAt(1_000)]).toEqual([90 * second, 12 * second]);
   const slow = drawsOf({}, { warmUpUs: 6 * second });
   expect(Math.min(...slow.map(({ durationUs }) => durationUs))).toBeGreaterThan(6 * second);
 });

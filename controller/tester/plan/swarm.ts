@@ -85,8 +85,8 @@ const repeats = { nodesMin: 18, runsMin: 6 } as const;
 const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
 /** Nodes that warm up for longer than this get slower runs. */
 const usualWarmUpSeconds = 1.5;
-/** With a fixed rate, a run is as long as keeps its requests within these shares of its tempo's. */
-const requestShares = { min: 0.2, max: 10 } as const;
+/** With a fixed rate, a run is as long as keeps its requests within these multiples of its tempo's. A slow tempo needs its time. */
+const requestShares = { min: 0.2, max: 10, maxIfSlow: 75 } as const;
 /** With a fixed interval, a run has time for this many. */
 const intervalsMin = 4;
 /** A failure is repeated as an experiment, which allows no more. */
@@ -159,7 +159,8 @@ function fitted(tempo: Tempo, { settings, fixed, warmUpUs }: SwarmBasis): Tempo 
   let seconds = Math.min(tempo.seconds * Math.max(1, warmUpSeconds / usualWarmUpSeconds), long.seconds);
   if (fixed.includes("requestsPerSecond") && rate > 0) {
     const secondsFor = (share: number): number => (share * tempo.requests) / rate;
-    seconds = Math.min(Math.max(seconds, secondsFor(requestShares.min)), secondsFor(requestShares.max), long.seconds);
+    const shareMax = tempo === long || tempo === uptime ? requestShares.maxIfSlow : requestShares.max;
+    seconds = Math.min(Math.max(seconds, secondsFor(requestShares.min)), secondsFor(shareMax), long.seconds);
   }
   if (fixed.includes("faultIntervalUs")) seconds = Math.max(seconds, (intervalsMin * faultIntervalUs) / secondUs);
   seconds = Math.ceil(Math.max(seconds, 2 * warmUpSeconds));

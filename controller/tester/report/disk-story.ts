@@ -21,7 +21,7 @@ const fateWords = { kept: "not flushed, but kept", torn: "not flushed: TORN", lo
  */
 export function suspectStops({ result, judged }: Pick<ReportedRun, "result" | "judged">): readonly DiskStop[] {
   const broken = judged.promises.find(({ verdict }) => verdict === "invalid");
-  if (broken === undefined) return [];
+  if (broken === undefined || broken.name === "availability") return [];
   const { diskStops = [], failure, events } = result;
   const calls = failure === null ? broken.calls : [];
   if (calls.length === 0) {

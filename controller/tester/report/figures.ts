@@ -1,7 +1,7 @@
 /** The statistics of a run, and the caveats about its result. */
 
 import { quantilesOf } from "../../base/quantiles.ts";
-import { count, grouped, shortened } from "../../base/words.ts";
+import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
@@ -107,7 +107,11 @@ export function caveatsOf({
   difference,
   repeats,
   isOnlyRun,
-}: Pick<ReportedRun, "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun">): readonly string[] {
+  series,
+}: Pick<
+  ReportedRun,
+  "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun" | "series"
+>): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -123,6 +127,7 @@ export function caveatsOf({
   }
   caveats.push(...weakFaults(result));
   if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged), ...hanging(judged));
+  if (verdict === "valid" && series?.joined !== undefined) caveats.push(...shortFaults(series.joined.result));
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
@@ -170,6 +175,22 @@ function weakFaults(result: RecordedRun): readonly string[] {
     ...(messagesFalsified === 0
       ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
       : []),
+  ];
+}
+
+/** Timeouts of this length are common. */
+const usualTimeoutUs = 30_000_000;
+
+/** A caveat if the options have left a series without its long faults. */
+function shortFaults({ faults }: RecordedRun): readonly string[] {
+  const lengths = faults.flatMap(({ kind, fromUs, toUs }) =>
+    kind === "partition" || kind === "pause" ? toUs - fromUs : [],
+  );
+  const longestUs = Math.max(...lengths);
+  if (lengths.length === 0 || longestUs >= usualTimeoutUs) return [];
+  return [
+    `No partition or pause lasted longer than ${seconds(longestUs)}, so longer leases and timeouts were not tested. ` +
+      "Without --rate and --nemesis-interval, some are longer.",
   ];
 }
 

@@ -94,7 +94,7 @@ function originLines({ shrunk, seed, runs, series, judged }: ReportedRun): reado
   const { of, firstSeed, virtualUs } = series;
   const size = `${runs < of ? `${runs} of ` : ""}${count(of, "run")}, with ${grouped(virtualUs / 1_000_000)} s of virtual time`;
   const next =
-    judged.verdict === "valid" ? `--seed ${firstSeed + of} tries ${of} more` : `The stored one has seed ${seed}`;
+    judged.verdict === "valid" ? `--seed ${firstSeed + of} tries ${of} more` : `The stored run has seed ${seed}`;
   return [`These are the totals of ${size}. ${next}.`];
 }
 
