@@ -5,7 +5,9 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
+import { readRunFolder } from "../../runs/stored-run.ts";
 import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
+import { storedWalkthroughOf } from "../../runs/tester/stored-walkthrough.ts";
 
 const { folder, run, write, read } = createModelRuns();
 
@@ -62,7 +64,10 @@ test("a server that tries again is valid, and its timeline shows requests instea
   const { verdict, evidence } = await testServer(server(replicating("insist")), partition);
   expect(verdict).toBe("valid");
   expect(evidence.effects.messagesLostAtCuts).toBeGreaterThan(0);
-  expect(read("report.html")).toContain("POST /replicate → 200");
+  expect(read("report.html")).toContain("POST /replicate");
+  const { detailed } = storedWalkthroughOf(readRunFolder("latest", folder));
+  const answered = detailed.filter(({ kind, reply }) => kind === "message" && reply?.text === "200");
+  expect(answered.map(({ label }) => label)).toContain("POST /replicate");
   expect(read("n0.log")).toContain("a server may print anything");
 });
 
