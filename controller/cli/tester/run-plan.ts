@@ -90,7 +90,8 @@ export async function runPlan(
       const [node = "n0"] = finished.result.nodes;
       const isServer = plan.settings.workload.http !== undefined;
       const hasLog = (plan.program.kind !== "file" && !isServer) || existsSync(join(path, `${node}.log`));
-      const isExplained = plan.settings.workload.isUserDefined === true && finished.judged.verdict === "invalid";
+      const isOfModel = plan.settings.workload.isUserDefined === true;
+      const isExplained = isOfModel && judged.verdict === "invalid" && result.nodes.length > 0;
       const shown = isExplained ? "the failure step by step" : "the messages";
       const wrote = isServer ? "printed" : "wrote to standard error";
       const logs = hasLog ? `, and ${node}.log has what ${node} ${wrote}` : "";

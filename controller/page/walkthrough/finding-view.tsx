@@ -2,6 +2,7 @@
 
 import type { Finding, Side, Walkthrough } from "../../tester/report/walkthrough/model.ts";
 import { Diagnosis } from "../run/diagnosis.tsx";
+import { ScrollPane } from "./scroll-pane.tsx";
 
 type FindingProps = Pick<Walkthrough, "verdict"> & {
   readonly finding: Finding;
@@ -36,12 +37,11 @@ export function FindingView({ finding, verdict, wrongAt, go }: FindingProps) {
 
 function SideView({ side: { title, texts }, look }: { readonly side: Side; readonly look: "got" | "expected" }) {
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-    <section class={look} aria-label={title} tabIndex={0}>
+    <ScrollPane look={look} label={title}>
       <h2>{title}</h2>
       {texts.map((parts) => (
         <samp>{parts.map((part, at) => (at % 2 === 1 && part !== "" ? <mark>{part}</mark> : part))}</samp>
       ))}
-    </section>
+    </ScrollPane>
   );
 }

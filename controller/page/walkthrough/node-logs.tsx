@@ -4,6 +4,7 @@ import { useLayoutEffect, useRef } from "preact/hooks";
 import { count, grouped } from "../../base/words.ts";
 import type { StepLine, Walkthrough } from "../../tester/report/walkthrough/model.ts";
 import type { StepsProps } from "./props.ts";
+import { ScrollPane } from "./scroll-pane.tsx";
 import { timeText } from "./words.ts";
 
 type LogsProps = Pick<StepsProps, "steps" | "at"> & { readonly walkthrough: Walkthrough };
@@ -35,15 +36,14 @@ function NodeLog({ node, steps, at }: Pick<StepsProps, "steps" | "at"> & { reado
   return (
     <div>
       <h2>Log of {node}</h2>
-      {/* biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it. */}
-      <section aria-label={`Log of ${node}`} tabIndex={0} ref={pane}>
+      <ScrollPane label={`Log of ${node}`} paneRef={pane}>
         {lines.length === 0 && <i>nothing yet</i>}
         {lines.map(({ line, isNew }) => (
           <samp class={isNew ? "new" : ""}>
             <i>{timeText(line.atUs)}</i> <LineText {...line} />
           </samp>
         ))}
-      </section>
+      </ScrollPane>
     </div>
   );
 }

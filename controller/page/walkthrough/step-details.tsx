@@ -1,6 +1,7 @@
 /** The current step with its whole content, and the request that it answers. */
 
 import type { StepsProps } from "./props.ts";
+import { ScrollPane } from "./scroll-pane.tsx";
 import { StepSentence } from "./step-list.tsx";
 import { timeText } from "./words.ts";
 
@@ -10,14 +11,13 @@ export function StepDetails({ steps, at }: Pick<StepsProps, "steps" | "at">) {
     index === at || (exchange !== undefined && step.exchange === exchange) ? index : [],
   );
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-    <section class="step-details" aria-label="This step" tabIndex={0}>
+    <ScrollPane look="step-details" label="This step">
       {related.map((index) => (
         <p class={index === at ? "current" : ""}>
           <b>Step {index + 1}</b> <time>{timeText(steps[index]?.atUs ?? 0)}</time>{" "}
           <StepSentence steps={steps} at={index} />
         </p>
       ))}
-    </section>
+    </ScrollPane>
   );
 }

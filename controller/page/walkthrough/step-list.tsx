@@ -5,6 +5,7 @@ import { count, shortened } from "../../base/words.ts";
 import type { Step, StepLine } from "../../tester/report/walkthrough/model.ts";
 import { LineText } from "./node-logs.tsx";
 import type { StepsProps } from "./props.ts";
+import { ScrollPane } from "./scroll-pane.tsx";
 import { remarksOf, timeText, waitBefore } from "./words.ts";
 
 const textLengthMax = 200;
@@ -21,8 +22,7 @@ export function StepList({ steps, at, go }: StepsProps) {
     void document.fonts.ready.then(reveal);
   }, [steps, at]);
   return (
-    // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
-    <section class="step-list" aria-label="Steps" tabIndex={0} ref={pane}>
+    <ScrollPane look="step-list" label="Steps" paneRef={pane}>
       <ol>
         {steps.map(({ kind, role = "" }, index) => (
           <li class={`${kind} ${role}`} data-wait={waitBefore(steps, index)}>
@@ -32,7 +32,7 @@ export function StepList({ steps, at, go }: StepsProps) {
           </li>
         ))}
       </ol>
-    </section>
+    </ScrollPane>
   );
 }
 

@@ -2,7 +2,7 @@
  * The runs of a series, which is the default test of a model file.
  *
  * With all kinds of faults in one long run, each hides the damage of the others: a restart renews a dead connection, and fetches
- * a lost write again. So each run has only a few kinds, and ends with a look at the data. That is swarm testing (Groce et al., 2012).
+ * a lost write again. So each run has only a few kinds, and ends with a look at the data. That is swarm testing.
  * A run's profile fixes its tempo and its main kind, so that every series covers them all. Its seed draws the rest.
  */
 

@@ -16,17 +16,16 @@ import type { SeedRun } from "./seed-run.ts";
 
 /** What a series keeps of each run. Its record has totals instead of events. */
 export type RunDigest = JoinedRuns &
-  Pick<SeedRun, "seed" | "difference" | "repeats"> &
+  Pick<SeedRun, "difference" | "repeats"> &
   Pick<JudgedRun, "verdict" | "hangingRequests"> & { readonly virtualUs: number };
 
 /** Drops what only the report of this very run would need. */
-export function condense({ result, judged, seed, difference, repeats }: SeedRun, workload: Workload): RunDigest {
+export function condense({ result, judged, difference, repeats }: SeedRun, workload: Workload): RunDigest {
   const { events, logLines: _lines, writtenFiles: _files, script: _script, diskStops: _stops, ...rest } = result;
   const totals = { effects: faultEffects(result), messages: countMessages(result) };
   return {
     result: { ...rest, events: [], bypasses: allBypasses(result), totals },
     costs: measureRun(result, workload),
-    seed,
     difference,
     ...(repeats !== undefined && { repeats }),
     verdict: judged.verdict,

@@ -73,7 +73,7 @@ export function isErratic({ result, difference }: SeedRun): boolean {
   return difference !== null && result.hasThreads !== true;
 }
 
-/** Whether another run of the seed would be the same, and worth its time. */
+/** Whether a run is complete, in virtual time, and cheap enough to repeat. */
 export function isRepeatable(result: RecordedRun): boolean {
   const isCostlyFailure = result.failure !== null && result.isCostly === true;
   return result.isVirtualTime === true && isComplete(result) && !isCostlyFailure;
