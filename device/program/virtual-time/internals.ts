@@ -18,13 +18,19 @@ export type Class<Instance> = { readonly prototype: Instance; new (...args: unkn
 /** Node's object for a pending native call. */
 export type Request = { oncomplete: Method };
 
-/** `node:module`. `_pathCache` has the file that `require` has found for a name and a list of folders. */
+/** `node:module`. */
 export type ModuleLoader = {
   /** Since Node 22.8. */
   enableCompileCache?(folder: string): unknown;
   /** Since Node 22.10. */
   flushCompileCache?(): void;
-  _pathCache?: Record<string, string>;
+  /** Finds the file for a call of `require`. */
+  _resolveFilename(
+    name: string,
+    parent: { filename?: string | null; paths?: string[] } | null | undefined,
+    isMain?: boolean,
+    options?: { paths?: unknown; conditions?: unknown },
+  ): string;
 };
 
 /** The results of `process.binding`. */

@@ -1,7 +1,7 @@
 "use strict";
 /**
- * Shortens the many starts of a test. Its first process stores the compiled modules, and where `require` has found the files
- * of installed packages. The program cannot notice whether it was the first.
+ * Shortens the many starts of a test. Its first process stores the compiled modules, and which file each `require` of an
+ * installed package has found. The program cannot notice whether it was the first.
  */
 
 /** @import { ModuleLoader } from "./internals.ts" */
@@ -9,39 +9,55 @@ const { mkdirSync, readFileSync, writeFileSync } = require("node:fs");
 const loader = /** @type {ModuleLoader} */ (require("node:module"));
 const { dirname, join, sep } = require("node:path");
 const { layout } = require("./disk/layout.cjs");
+const { intercept } = require("./intercept.cjs");
 
-/** @type {string | null} Where to store the paths; `null` if another process has done so. */
-let missingFile = null;
+/** @type {Map<string, string>} By the requiring file, the name that it has asked for, and the folders that it searches. */
+let foundFiles = new Map();
+/** @type {string | null} Where to store `foundFiles`; `null` once any process has done so. */
+let missingList = null;
 
 /** Call it before any file operation is intercepted. */
 function useModuleCache() {
   if (layout === null) return;
   // Node ignores this call if the user has chosen a cache, or disabled it.
   loader.enableCompileCache?.(layout.moduleCache);
-  const file = join(layout.moduleCache, `paths-${process.version}.json`);
+  const list = join(layout.moduleCache, `paths-${process.version}.json`);
   try {
-    Object.assign(loader._pathCache ?? {}, JSON.parse(readFileSync(file, "utf8")));
+    foundFiles = new Map(JSON.parse(readFileSync(list, "utf8")));
   } catch {
-    missingFile = file;
+    missingList = list;
   }
+  const testFolder = dirname(layout.moduleCache);
+  intercept(loader, "_resolveFilename", (resolve, args) => {
+    const [name, parent, , options] = args;
+    if (typeof parent?.filename !== "string" || options?.paths || options?.conditions) return resolve(...args);
+    const key = `${parent.filename}\0${name}\0${parent.paths}`;
+    const known = foundFiles.get(key);
+    if (known !== undefined) return known;
+    const file = resolve(...args);
+    // The folders of the test belong to one node, which may change them.
+    if (isInstalled(parent.filename) && isInstalled(file) && !(key + file).includes(testFolder)) foundFiles.set(key, file);
+    return file;
+  });
 }
 
-/** Call it when the program has loaded. Node would write its own cache at the exit, but the bench kills the process. */
+/** Call it when the program has loaded modules. Node would write its own cache at the exit, but the bench kills the process. */
 function storeModuleCache() {
   if (layout === null) return;
   loader.flushCompileCache?.();
-  if (missingFile === null) return;
-  // A key lists the folders that were searched. Those of the test belong to one node, which may change them.
-  const testFolder = dirname(layout.moduleCache);
-  const installed = Object.entries(loader._pathCache ?? {})
-    .filter(([, path]) => path.includes(`${sep}node_modules${sep}`) || path.startsWith(__dirname))
-    .filter(([key, path]) => !(key + path).includes(testFolder));
+  if (missingList === null) return;
   try {
     mkdirSync(layout.moduleCache, { recursive: true });
-    writeFileSync(missingFile, JSON.stringify(Object.fromEntries(installed)), { flag: "wx" });
+    writeFileSync(missingList, JSON.stringify([...foundFiles]), { flag: "wx" });
   } catch {
     // Another process was faster, or Node's permission model denies it.
   }
+  missingList = null;
+}
+
+/** @param {string} file */
+function isInstalled(file) {
+  return file.includes(`${sep}node_modules${sep}`) || file.startsWith(__dirname);
 }
 
 module.exports = { storeModuleCache, useModuleCache };

@@ -134,6 +134,7 @@ function step() {
     renewPatience();
     actions = takeActions();
   }
+  delayOptimizer(steps);
   steps += 1;
   reads = 0;
   lateIterations = 0;
@@ -151,10 +152,7 @@ function takeActions() {
 
 /** @type {(wakeMs: number | null) => void} Ends the open turn, if there is one, and blocks until the next. */
 function awaitTurn(wakeMs) {
-  if (phase === "loading") {
-    storeModuleCache();
-    delayOptimizer();
-  }
+  if (phase === "loading") storeModuleCache();
   const awaits = agenda.pendingOperations > 0 || undefined;
   bench.send(phase === "loading" ? { type: "turns" } : { type: "turn", wake: wakeMs, awaits });
   phase = "inTurns";
