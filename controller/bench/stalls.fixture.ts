@@ -93,7 +93,7 @@ export function validRun<Document extends JudgedRun>(
  */
 export async function expectInTime(attempt: () => Promise<MissedDeadline | null>): Promise<void> {
   async function watched(): Promise<Miss | null> {
-    const { watch, stop } = watchMachine(() => performance.now() * 1_000);
+    const { watch, stop } = watchMachine({ runUs: () => performance.now() * 1_000 });
     const missed = await attempt().finally(stop);
     watch.tick();
     const { lostUs, sentence } = new MachineStalls({ stalls: watch.stalls, beganAtUs: 0 });

@@ -124,7 +124,7 @@ async function runWithProgress(
       openJournal: () => joined([openJournal(), page?.journal ?? null, panel.journal]),
       endOtherFaults: () => panel.end(),
       watchStalls(nowUs) {
-        const { watch, stop } = watchMachine(nowUs);
+        const { watch, stop } = watchMachine({ runUs: nowUs });
         stopWatching = stop;
         return watch.stalls;
       },

@@ -4,7 +4,7 @@ import { isObject } from "../../../device/json.ts";
 import { concurrentOrder } from "../history/equal-times.ts";
 import { HistoryError, show } from "../history/history.ts";
 import { requireOneClock } from "./clock.ts";
-import { exactText, flatFieldsOf, type Held, NotData, outputText } from "./data.ts";
+import { exactText, fieldsOf, type Held, NotData, outputText } from "./data.ts";
 import type { Call } from "./model.ts";
 
 /** A call, prepared for the search. */
@@ -112,7 +112,7 @@ function isTime(value: unknown): value is number {
 
 function hold<Value>(value: Value, field: string, index: number): Held<Value> {
   try {
-    return { value, text: exactText(value), fields: flatFieldsOf(value) };
+    return { value, text: exactText(value), fields: fieldsOf(value) };
   } catch (error) {
     if (!(error instanceof NotData)) throw error;
     throw new HistoryError("call", index + 1, `its ${field} contains ${error.message}. Record plain data instead.`);

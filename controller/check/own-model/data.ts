@@ -7,16 +7,19 @@ export class NotData extends Error {}
 export type Held<Value> = {
   readonly value: Value;
   readonly text: string | null;
-  /** The `flatFieldsOf` the value, which reveal a change much more quickly. */
+  /** The `fieldsOf` the value, which reveal a change much more quickly. */
   readonly fields?: Fields | undefined;
 };
 
-type Fields = readonly (readonly [name: string, value: unknown])[];
+/** `inner` is set for a value that is an object. */
+type Fields = readonly { readonly name: string; readonly value: unknown; readonly inner: Fields | undefined }[];
 
-/** The fields of a plain object that contains no other object; otherwise `undefined`. */
-export function flatFieldsOf(value: unknown): Fields | undefined {
-  const fields = isPlain(value) ? Object.entries(value) : undefined;
-  return fields?.every(([, field]) => typeof field !== "object" || field === null) ? fields : undefined;
+/** The fields of a plain object that contains no other kind of object; otherwise `undefined`. It must have no cycle. */
+export function fieldsOf(given: unknown): Fields | undefined {
+  if (!isPlain(given)) return undefined;
+  const fields = Object.entries(given).map(([name, value]) => ({ name, value, inner: fieldsOf(value) }));
+  const isComplete = fields.every(({ value, inner }) => inner !== undefined || typeof value !== "object" || !value);
+  return isComplete ? fields : undefined;
 }
 
 /** Whether a value has just these fields, in this order. */
@@ -26,7 +29,8 @@ export function hasFields(value: unknown, fields: Fields): boolean {
   // This runs for each step, and unlike `Object.keys`, the loop allocates nothing.
   for (const name in value) {
     const field = fields[count];
-    if (field?.[0] !== name || !Object.is(field[1], value[name])) return false;
+    if (field?.name !== name || !Object.is(field.value, value[name])) return false;
+    if (field.inner !== undefined && !hasFields(field.value, field.inner)) return false;
     count += 1;
   }
   return count === fields.length;
@@ -63,19 +67,32 @@ function encode(value: unknown, isExact: boolean, depth: number): string {
   if (typeof value === "function" || typeof value === "symbol") throw new NotData(`a ${typeof value}`);
   if (typeof value !== "object" || value === null) return String(isExact ? value : (value ?? null));
   if (depth > depthMax) throw new NotData(`a cycle, or more than ${depthMax} levels`);
-  const inner = (part: unknown): string => encode(part, isExact, depth + 1);
-  const joined = (parts: string[]): string => (isExact ? parts : parts.sort()).join(",");
-  if (Array.isArray(value)) return `[${Array.from(value, inner).join(",")}]`;
+  if (Array.isArray(value)) return `[${encodeAll(value, isExact, depth).join(",")}]`;
   if (isPlain(value)) {
-    const names = Object.keys(value).filter((name) => isExact || value[name] !== undefined);
-    return `{${joined(names.map((name) => `${JSON.stringify(name)}:${inner(value[name])}`))}}`;
+    const fields: string[] = [];
+    for (const name of Object.keys(value)) {
+      const field = value[name];
+      if (isExact || field !== undefined) fields.push(`${JSON.stringify(name)}:${encode(field, isExact, depth + 1)}`);
+    }
+    return braced(fields, isExact);
   }
   // `instanceof` would fail for the values of another realm.
   const kind = value.constructor.name;
   if (kind === "Date") return `Date(${Number(value)})`;
-  if (isIterable(value) && (kind === "Map" || kind === "Set")) return `${kind}{${joined(Array.from(value, inner))}}`;
+  if (isIterable(value) && (kind === "Map" || kind === "Set"))
+    return kind + braced(encodeAll(value, isExact, depth), isExact);
   if (isIterable(value) && ArrayBuffer.isView(value)) return `${isExact ? kind : ""}<${Array.from(value).join(",")}>`;
   throw value instanceof NotData ? value : new NotData(`an instance of ${kind}`);
+}
+
+function encodeAll(parts: Iterable<unknown>, isExact: boolean, depth: number): string[] {
+  const texts: string[] = [];
+  for (const part of parts) texts.push(encode(part, isExact, depth + 1));
+  return texts;
+}
+
+function braced(texts: string[], keepsOrder: boolean): string {
+  return `{${(keepsOrder ? texts : texts.sort()).join(",")}}`;
 }
 
 /** Whether `for … of` accepts an object. */

@@ -145,7 +145,7 @@ class BoardRun {
   async run(): Promise<RecordedRun> {
     const ticker = setInterval(() => this.#act(() => this.#tick()), tickMs);
     // Boards have clocks of their own, so this run's time cannot skip a stall.
-    const machine = watchMachine(this.#waiting.nowUs);
+    const machine = watchMachine({ runUs: this.#waiting.nowUs });
     this.#stalls = machine.watch.stalls;
     try {
       await this.#start().catch((error: unknown) => (error instanceof Stopped ? null : Promise.reject(error)));

@@ -88,7 +88,7 @@ export class RunDriver {
       onAnswer: () => this.#continue(),
     };
     this.run = new Run(settings, (start) => startHost(start, listener), directories);
-    ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine());
+    ({ watch: this.#machine, stop: this.#stopWatching } = watchMachine({ isRough: !settings.isRealTime }));
   }
 
   get stalls(): readonly MachineStall[] {

@@ -19,18 +19,27 @@ export type Machine = {
 export const watchTickMs = 10;
 /** Timers are always a little late. */
 const gapUsMax = 30_000;
-/** The load is measured over at least this time. */
-const periodUs = 250_000;
+/** The load is measured over at least this time. Each measurement reads two files for each thread of each node. */
+const periodsUs = { usual: 250_000, rough: 2_000_000 } as const;
 /** A period is a stall if it has lost this share of its time. */
 const stallShare = 1 / 3;
 /** However great the load is, a run must end. */
 const paceMin = 0.2;
+
+/** How a machine is watched. */
+export type WatchOptions = {
+  /** The time in which stalls are recorded. Default: that of `clockUs`. */
+  readonly runUs?: () => number;
+  /** Whether only long spans of the clock matter, as in virtual time. */
+  readonly isRough?: boolean;
+};
 
 /** Watches from its creation on. */
 export class MachineWatch {
   readonly stalls: MachineStall[] = [];
   readonly #machine: Machine;
   readonly #runUs: () => number;
+  readonly #periodUs: number;
   #clockUs = 0;
   /** The speed of the clock: below 1 after a period in which other processes took the processors. */
   #pace = 1;
@@ -40,10 +49,10 @@ export class MachineWatch {
   #ownUs: number;
   #period: { readonly sinceUs: number; readonly fromUs: number; stoppedUs: number };
 
-  /** @param runUs The time in which stalls are recorded. Default: that of `clockUs`. */
-  constructor(machine: Machine, runUs = () => this.#clockUs) {
+  constructor(machine: Machine, { runUs = () => this.#clockUs, isRough = false }: WatchOptions = {}) {
     this.#machine = machine;
     this.#runUs = runUs;
+    this.#periodUs = isRough ? periodsUs.rough : periodsUs.usual;
     this.#readUs = machine.nowUs();
     this.#ownUs = machine.ownUs();
     this.#period = { sinceUs: this.#readUs, fromUs: Math.round(runUs()), stoppedUs: 0 };
@@ -65,7 +74,7 @@ export class MachineWatch {
     this.#ownUs = this.#machine.ownUs();
     const { sinceUs, fromUs, stoppedUs } = this.#period;
     const lengthUs = this.#readUs - sinceUs;
-    if (lengthUs < periodUs) return;
+    if (lengthUs < this.#periodUs) return;
     const toUs = Math.round(this.#runUs());
     const lostUs = Math.round(this.#lostUs(lengthUs, stoppedUs));
     const isStall = lostUs >= stallShare * lengthUs;
@@ -93,8 +102,8 @@ export class MachineWatch {
 }
 
 /** Watches this machine until `stop` is called. */
-export function watchMachine(runUs?: () => number): { readonly watch: MachineWatch; stop(): void } {
-  const watch = new MachineWatch(thisMachine(), runUs);
+export function watchMachine(options: WatchOptions): { readonly watch: MachineWatch; stop(): void } {
+  const watch = new MachineWatch(thisMachine(), options);
   const ticker = setInterval(() => watch.tick(), watchTickMs);
   return { watch, stop: () => clearInterval(ticker) };
 }

@@ -34,13 +34,15 @@ export class Dispatch {
   readonly #errors = new Map<number, unknown>();
   /** The virtual time of the jobs that run. */
   readonly #runningUs = new Map<number, number>();
-  #next = 0;
+  /** The places of the jobs that no lane has begun, in order. */
+  #waiting: readonly number[];
   /** The jobs from this place on are needless. It only falls. */
   #end: number;
 
   constructor(jobs: readonly Job[], watcher: SeriesWatcher) {
     this.#jobs = jobs;
     this.#watcher = watcher;
+    this.#waiting = [...jobs.keys()];
     this.#end = jobs.length;
   }
 
@@ -51,7 +53,10 @@ export class Dispatch {
       job,
       isFromWorker: false,
     });
-    const ownWork = this.#work(runHere, () => true);
+    // The last run is usually the one that is stored, so it must have the paths that a replay will have. This lane begins it
+    // while the workers still have work.
+    const isLast = (place: number): boolean => this.#jobs[place]?.isLast === true;
+    const ownWork = this.#work(runHere, (places) => places.slice(0, 1 + 2 * workers.length).find(isLast) ?? places[0]);
     const useWorker = async (worker: WorkerLane): Promise<void> => {
       let isUsable = await Promise.race([worker.ready, ownWork.then(() => false)]);
       const runThere = async (job: Job, watcher: RunWatcher): Promise<EndedJob> => {
@@ -59,24 +64,24 @@ export class Dispatch {
         isUsable = result !== null;
         return result === null ? runHere(job, watcher) : { ...result, job, isFromWorker: true };
       };
-      // The last run is usually the one that is stored, so it must have the paths that a replay will have.
-      await this.#work(runThere, ({ isLast }) => isUsable && !isLast);
+      await this.#work(runThere, (places) => places.find((place) => isUsable && !isLast(place)));
     };
     await Promise.all([ownWork, ...workers.map(useWorker)]);
-    const places = Array.from({ length: Math.min(this.#next, this.#end) }, (_, place) => place);
+    const places = Array.from({ length: this.#end }, (_, place) => place);
     for (const place of places) if (this.#errors.has(place)) throw this.#errors.get(place);
     return places.flatMap((place) => this.ended.get(place) ?? []);
   }
 
+  /** @param choose Gets the places of the waiting jobs that are still needed. */
   async #work(
     run: (job: Job, watcher: RunWatcher) => Promise<EndedJob>,
-    accepts: (job: Job) => boolean,
+    choose: (places: readonly number[]) => number | undefined,
   ): Promise<void> {
     for (;;) {
-      const place = this.#next;
-      const job = this.#jobs[place];
-      if (job === undefined || place >= this.#end || !accepts(job)) return;
-      this.#next += 1;
+      const place = choose(this.#waiting.filter((each) => each < this.#end));
+      const job = place === undefined ? undefined : this.#jobs[place];
+      if (place === undefined || job === undefined) return;
+      this.#waiting = this.#waiting.filter((each) => each !== place);
       try {
         this.ended.set(place, await run(job, this.#watcherOf(place)));
       } catch (error) {

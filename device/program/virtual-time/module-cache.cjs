@@ -36,7 +36,8 @@ function useModuleCache() {
     if (known !== undefined) return known;
     const file = resolve(...args);
     // The folders of the test belong to one node, which may change them.
-    if (isInstalled(parent.filename) && isInstalled(file) && !(key + file).includes(testFolder)) foundFiles.set(key, file);
+    if (isInstalled(parent.filename) && isInstalled(file) && !(key + file).includes(testFolder))
+      foundFiles.set(key, file);
     return file;
   });
 }
