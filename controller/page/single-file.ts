@@ -1,11 +1,14 @@
 /** The whole page as one HTML document, which works from disk. */
 
 import type { Walkthrough } from "../tester/report/walkthrough/model.ts";
+import type { Site } from "./bundles.ts";
 import type { OpenedRun } from "./film/opened.ts";
-import { readPage, readWalkthroughPage, type Site } from "./site.ts";
+import { readWalkthroughPage } from "./walkthrough-site.ts";
 
 /** @param opened The run with which the page opens. */
 export async function readSingleFile(opened: OpenedRun): Promise<string> {
+  // Imported lazily: it loads the whole simulator, which a walkthrough does not need.
+  const { readPage } = await import("./site.ts");
   const site = await readPage(opened);
   const programs = [
     // The worker's script is embedded as plain text, until the page starts it.

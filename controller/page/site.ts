@@ -13,10 +13,9 @@ import {
 import { readCourse } from "../course/syllabus/read-course.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import type { Experiment } from "../experiment/model.ts";
-import type { Walkthrough } from "../tester/report/walkthrough/model.ts";
 import { readLabsBundle, readPageBundle, type Site, type SiteFile } from "./bundles.ts";
 import type { OpenedRun } from "./film/opened.ts";
-import { toPlainJson } from "./json.ts";
+import { dataElement, htmlFile } from "./html.ts";
 import { startFile } from "./links.ts";
 import { readOnce } from "./read-once.ts";
 import { sandboxBenches } from "./sandbox-benches.ts";
@@ -66,28 +65,6 @@ export async function readSiteLazily(opened: OpenedRun): Promise<LazySite> {
 /** Reads the files of the page itself, without those of its labs and its editor. */
 export async function readPage(opened: OpenedRun | null, beside: OpenedRun | null = null): Promise<Site> {
   return new Map([["index.html", htmlFile(indexPage(opened, beside))], ...(await readPageBundle())]);
-}
-
-/** Reads the files of the page that shows a run with a model file step by step. */
-export async function readWalkthroughPage(walkthrough: Walkthrough): Promise<Site> {
-  const index = `<!doctype html>
-<html lang="en">
-<meta charset="utf-8">
-<meta name="viewport" content="width=device-width">
-<title>Adrift: a run, step by step</title>
-<link rel="icon" href="data:,">
-<link rel="stylesheet" href="walkthrough-style.css">
-<noscript>This page needs JavaScript. The run's report.html does not.</noscript>
-<div id="page"></div>
-${dataElement("walkthrough", walkthrough)}
-<script src="walkthrough.js"></script>
-</html>
-`;
-  return new Map([["index.html", htmlFile(index)], ...(await readPageBundle())]);
-}
-
-function htmlFile(content: string): SiteFile {
-  return { type: "text/html; charset=utf-8", content };
 }
 
 /** The texts of the built-in experiments, for the editor. */
@@ -173,10 +150,4 @@ ${beside === null ? "" : dataElement("beside", beside)}
 <script src="tab.js"></script>
 </html>
 `;
-}
-
-/** An element with data for the page's program. */
-function dataElement(id: string, value: unknown): string {
-  // Without "<", the text cannot end its element.
-  return `<script type="application/json" id="${id}">${toPlainJson(value).replaceAll("<", "\\u003c")}</script>`;
 }

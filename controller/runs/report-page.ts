@@ -7,10 +7,8 @@ import type { Shell } from "../base/shell.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { frameInReport } from "../experiment/report/page-frame.ts";
 import { readSingleFile, readWalkthroughFile } from "../page/single-file.ts";
-import { openedRunOf } from "./opened-run.ts";
 import { runFiles } from "./run-folder.ts";
 import { readRunFolder, type StoredExperiment, type StoredTestRun } from "./stored-run.ts";
-import { openedTestRunOf } from "./tester/opened-test-run.ts";
 import { storedWalkthroughOf } from "./tester/stored-walkthrough.ts";
 
 /** Without the page, the report is still complete, so a failure is only reported. @param folder The path of the run's folder */
@@ -25,8 +23,14 @@ export async function addPageToReport(folder: string, { err }: Pick<Shell, "err"
   }
 }
 
-function pageOf(stored: StoredExperiment | StoredTestRun): Promise<string> {
-  if (stored.kind === "experiment") return readSingleFile(openedRunOf(stored));
+/** Imports lazily, since a walkthrough needs none of the simulator's many modules. */
+async function pageOf(stored: StoredExperiment | StoredTestRun): Promise<string> {
+  if (stored.kind === "experiment") {
+    const { openedRunOf } = await import("./opened-run.ts");
+    return readSingleFile(openedRunOf(stored));
+  }
   const walkthrough = storedWalkthroughOf(stored);
-  return walkthrough === null ? readSingleFile(openedTestRunOf(stored)) : readWalkthroughFile(walkthrough);
+  if (walkthrough !== null) return readWalkthroughFile(walkthrough);
+  const { openedTestRunOf } = await import("./tester/opened-test-run.ts");
+  return readSingleFile(openedTestRunOf(stored));
 }

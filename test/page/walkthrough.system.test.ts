@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import type { BrowserContextOptions, Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
-import { readWalkthroughPage } from "../../controller/page/site.ts";
+import { readWalkthroughPage } from "../../controller/page/walkthrough-site.ts";
 import { readRunFolder } from "../../controller/runs/stored-run.ts";
 import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
 import { storedWalkthroughOf } from "../../controller/runs/tester/stored-walkthrough.ts";
