@@ -124,6 +124,16 @@ describe("each kind of request must work again", () => {
     expect([verdict, recovery.reason]).toEqual(["invalid", expect.stringMatching(/^"look" worked at 1 node before/)]);
   });
 
+  test("a kind that fails after the fault, and is then no longer made, gives no verdict", async () => {
+    const untilError = `
+      export default { initial: null, step: (state) => ({ state }) };
+      const hasFailedLate = (calls) => calls.some((call) => call.outcome === "fail" && call.start > 4_500_000);
+      export const generate = (random, { calls }) => ({ type: !hasFailedLate(calls) && random.chance(1, 2) ? "look" : "put" });`;
+    const program = service('type === "look" && hasRestarted && 11');
+    const { verdict, recovery } = await tryService(untilError, program, crash("n0"), 1);
+    expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringMatching(/^"look" has not worked again/)]);
+  });
+
   test("a refusal that the data may explain gives no verdict", async () => {
     const { verdict, recovery } = await tryService(
       model(),

@@ -77,6 +77,8 @@ export type UnansweredReads = {
 export type Outage = ServedKind & {
   /** The nodes at which it works again. */
   readonly serving: readonly string[];
+  /** Set if the generator has stopped making it before the limit. The nodes may have recovered since their failures. */
+  readonly isTooRare?: true;
   /** The last call of each node at which it has only failed. Any other node was not asked often enough to show anything. */
   readonly failures: readonly Call[];
 };

@@ -73,6 +73,12 @@ function servedText(servedUs: number, untried: readonly string[]): string {
 
 function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun): Judged {
   const { kind, nodes, serving, failures } = outage;
+  if (outage.isTooRare === true) {
+    return undecided(
+      `"${kind}" has not worked again after the last fault: ${failuresText(failures)}. The generator then made no more ` +
+        "such requests, so a later recovery could not be seen. Let it make them more often, or export mustRecover = false.",
+    );
+  }
   const now = serving.length === 0 ? "at none" : `only at ${listed(serving.toSorted())}`;
   const facts =
     `"${kind}" worked at ${count(nodes, "node")} before, but ${now} in the ${limitText(found)} after the last fault: ` +
@@ -90,8 +96,8 @@ function doubtAbout({ failures, serving }: Outage, { nodes }: RecordedRun): stri
 }
 
 /** Whether too many nodes are unavailable, even if those that also failed without a fault are left out. */
-function isProven({ steadyNodes, failures }: Outage, { nodes }: RecordedRun): boolean {
-  return nodes.length - failures.filter(isUnavailable).length < steadyNodes;
+function isProven({ steadyNodes, failures, isTooRare }: Outage, { nodes }: RecordedRun): boolean {
+  return isTooRare !== true && nodes.length - failures.filter(isUnavailable).length < steadyNodes;
 }
 
 /** The read itself may be at fault, unless others of its kind have worked and a fault has happened. */

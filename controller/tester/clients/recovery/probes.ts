@@ -103,10 +103,13 @@ export class Probes {
   }
 }
 
-/** `null` if no node has given up this kind. */
+/** `null` if no probe of this kind has failed, except at nodes that then served it. */
 function outageOf(tally: Tally): Outage | null {
-  const failures = [...tally.failing].flatMap(([node, { last }]) => (hasGivenUp(tally, node) ? [last] : []));
-  return failures.length === 0 ? null : { ...tally.demand, serving: [...tally.serving], failures };
+  if (tally.failing.size === 0) return null;
+  const outage = { ...tally.demand, serving: [...tally.serving] };
+  const lastCalls = Array.from(tally.failing.values(), ({ last }) => last);
+  const failures = lastCalls.filter(({ node }) => hasGivenUp(tally, node));
+  return failures.length > 0 ? { ...outage, failures } : { ...outage, failures: lastCalls, isTooRare: true };
 }
 
 /** Whether another request of this kind to this node could change the result. */
