@@ -201,3 +201,13 @@ it.each([
   expect(check).toThrow(HistoryError);
   expect(check).toThrow(new RegExp(`^call 2: .*${problem}`));
 });
+
+it.each([
+  ["replaces a value", (input) => Object.assign(input.body.link, { url: "b" })],
+  ["adds a field", (input) => Object.assign(input.body.link, { id: 1 })],
+  ["removes a field", (input) => delete input.body.link],
+])("a step that %s deep within its input gets an error", (_, change) => {
+  const model = { initial: null, step: (state, input) => ({ state, output: void change(input) }) };
+  const calls = [{ input: { body: { link: { url: "a" } } }, start: 0, end: 1 }];
+  expect(() => checkModel(model, calls)).toThrow(/step changed the input/);
+});

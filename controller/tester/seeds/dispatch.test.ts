@@ -63,6 +63,18 @@ test("workers take runs, but not the last, and one that never starts delays noth
   expect(ended.at(-1)).toMatchObject({ job: { isLast: true }, isFromWorker: false });
 });
 
+test("the last run begins while the workers still have others to take", async () => {
+  const begun: number[] = [];
+  const run = (job, watcher) => {
+    begun.push(job.place);
+    return Promise.resolve(resultOf("vvvvvvvv", job, watcher));
+  };
+  const workers = [{ ready: Promise.resolve(true), run }];
+  await new Dispatch(jobsOf("vvvvvvvv"), { isInterrupted: () => false }).run({ own: run, workers });
+  expect(begun.toSorted()).toEqual([0, 1, 2, 3, 4, 5, 6, 7]);
+  expect(begun.indexOf(7)).toBeLessThan(7);
+});
+
 test("the progress adds up the runs, and Ctrl-C ends the series undecided", async () => {
   const shown: SeriesProgress[] = [];
   const watcher = { onSeries: (progress) => shown.push(progress), isInterrupted: () => shown.length === 2 };

@@ -18,6 +18,9 @@ export type Class<Instance> = { readonly prototype: Instance; new (...args: unkn
 /** Node's object for a pending native call. */
 export type Request = { oncomplete: Method };
 
+/** The global object, which lacks WebAssembly with `--jitless`. */
+export type WasmGlobal = { WebAssembly?: { compile(bytes: unknown): unknown; Module: new (bytes: unknown) => object } };
+
 /** `node:module`. */
 export type ModuleLoader = {
   /** Since Node 22.8. */

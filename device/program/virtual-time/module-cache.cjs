@@ -6,7 +6,7 @@
 
 /** @import { ModuleLoader } from "./internals.ts" */
 const { mkdirSync, readFileSync, writeFileSync } = require("node:fs");
-const loader = /** @type {ModuleLoader} */ (require("node:module"));
+const loader = /** @type {ModuleLoader} */ (/** @type {unknown} */ (require("node:module")));
 const { dirname, join, sep } = require("node:path");
 const { layout } = require("./disk/layout.cjs");
 const { intercept } = require("./intercept.cjs");

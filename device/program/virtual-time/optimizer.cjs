@@ -7,6 +7,7 @@
  * their first requests, such as the half megabyte of `fetch`. So the flags change after a warm-up.
  */
 
+/** @import { WasmGlobal } from "./internals.ts" */
 const { intercept } = require("./intercept.cjs");
 const { storeModuleCache } = require("./module-cache.cjs");
 
@@ -38,11 +39,13 @@ function delayOptimizer(steps) {
 
 /** A module gets its budget when it is instantiated. `fetch` compiles its parser last, in one of these two ways. */
 function endWarmUpAtWasm() {
-  intercept(WebAssembly, "compile", (compile, args) => {
+  const { WebAssembly: api } = /** @type {WasmGlobal} */ (globalThis);
+  if (api === undefined) return;
+  intercept(api, "compile", (compile, args) => {
     endWarmUp();
     return compile(...args);
   });
-  WebAssembly.Module = new Proxy(WebAssembly.Module, {
+  api.Module = new Proxy(api.Module, {
     construct(...args) {
       endWarmUp();
       return Reflect.construct(...args);

@@ -20,7 +20,7 @@ async function resultOf(source: string, seed?: number, startMs = 0, variables = 
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
-    const { result, obstacle, wake = startMs } = JSON.parse(line).body;
+    const { result, obstacle, wake = startMs } = JSON.parse(line.replace("\0adrift\0", "")).body;
     if (result !== undefined || obstacle !== undefined) return result ?? obstacle;
     child.stdin.write(`${JSON.stringify({ src: "bench", dest: "n0", at: wake })}\n`);
   }
@@ -196,4 +196,25 @@ test("a later start cannot notice the cache of modules, and still finds the chan
   expect(await start()).toEqual(first);
   install(data, "part.js");
   expect(await start()).toMatchObject({ parts: ["part/index.js", "part.js"] });
+});
+
+const server = { ADRIFT_NETWORK: "server", ADRIFT_NODE: "n0", ADRIFT_NODES: "n0" };
+
+test.each([
+  ["many steps", "for (let step = 0; step < 300; step += 1) await promisify(setTimeout)(1);"],
+  ["its first WebAssembly", "new WebAssembly.Module(Uint8Array.of(0, 97, 115, 109, 1, 0, 0, 0));"],
+])("a server can use V8's cached code during its first steps, and gets other flags after %s", async (_, warmUp) => {
+  const source = `
+    const { cachedDataVersionTag } = await import("node:v8");
+    const tags = [cachedDataVersionTag()];
+    for (let step = 0; step < 10; step += 1) await promisify(setTimeout)(1);
+    tags.push(cachedDataVersionTag());
+    ${warmUp}
+    return [...tags, cachedDataVersionTag()].map((tag) => tag === tags[0]);`;
+  expect(await resultOf(source, 1, 0, server)).toEqual([true, true, false]);
+});
+
+test("a server also runs in a Node without WebAssembly", async () => {
+  const source = `delete globalThis.WebAssembly; await promisify(setTimeout)(1); return "served";`;
+  expect(await resultOf(source, 1, 0, server)).toBe("served");
 });
