@@ -8,7 +8,6 @@ import { excerpt, missingLineBreak } from "./line-break.ts";
 
 /** Parses a line of standard output. Returns an explanation if it is not a message. */
 export function parseMessage(node: string, line: string, command: ProgramCommand): Message | NodeFailure {
-  const shown = excerpt(line);
   let message: unknown;
   try {
     message = parseExact(line);
@@ -18,19 +17,21 @@ export function parseMessage(node: string, line: string, command: ProgramCommand
     const number = /^\{.*?[:,[]\s*(NaN|-?Infinity)\s*[,}\]]/.exec(line)?.[1];
     if (number !== undefined) {
       return new NodeFailure(
-        `${node} printed the number ${number}, which JSON does not have: ${shown}. For "never", use null.`,
+        `${node} printed the number ${number}, which JSON does not have: ${excerpt(line)}. For "never", use null.`,
       );
     }
     const way = wayToDebug(command);
     const how = way === null ? "" : `, as with ${way}`;
     return new NodeFailure(
-      `${node} printed \`${shown}\`, which is not a message. Print debug output to standard error${how}.`,
+      `${node} printed \`${excerpt(line)}\`, which is not a message. Print debug output to standard error${how}.`,
     );
   }
   const missing = missingPart(message);
   if (missing === null) return message as Message;
   const example = `{"src":"${node}","dest":"c1","body":{"type":"echo_ok","in_reply_to":1}}`;
-  return new NodeFailure(`${node} printed a message without ${missing}: ${shown}. A message looks like ${example}.`);
+  return new NodeFailure(
+    `${node} printed a message without ${missing}: ${excerpt(line)}. A message looks like ${example}.`,
+  );
 }
 
 function missingPart(message: unknown): string | null {

@@ -49,5 +49,6 @@ export function isSocketCall(body: unknown): body is SocketCall {
 }
 
 function having<Field extends string>(fields: Readonly<Record<Field, Check>>): Check {
-  return (value) => isPlain(value) && Object.entries<Check>(fields).every(([name, check]) => check(value[name]));
+  const entries = Object.entries<Check>(fields);
+  return (value) => isPlain(value) && entries.every(([name, check]) => check(value[name]));
 }
