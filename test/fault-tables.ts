@@ -1,7 +1,7 @@
 /** The manual's tables of faults: the entries of `faultKinds`, with the details that only a reader needs. */
 
 import { faultKinds, meansOnBoards, whyImpossible } from "../controller/experiment/fault-kinds.ts";
-import { nodeFaultKinds, survivableFaultKinds } from "../controller/tester/plan/faults/kinds.ts";
+import { backingFaultKinds, nodeFaultKinds, survivableFaultKinds } from "../controller/tester/plan/faults/kinds.ts";
 
 type Notes = Readonly<Record<string, string>>;
 
@@ -22,6 +22,7 @@ function experimentTable(): string {
     flap: "cables, boards, machines of brokers",
     split: "",
     noise: "",
+    failover: "",
     "switch-off": "switches",
     "broker-down": "brokers",
     "transfer-leadership": "one board; default: `a follower`",
@@ -37,6 +38,7 @@ function experimentTable(): string {
     "clock-jump": "`by`, as in `90s` or `-2m`; with `recorded`, also `for`",
     adapter: "[`name`](../../guide/real-servers.md#faults-of-your-own)",
     lie: "[`manner`](#liars)",
+    disconnect: "`loses`: `incoming`, `outgoing` or, by default, `both`",
   };
   const rows = ofExperiments.map(([kind, { effect, needs, traits }]) => [
     `\`${kind}\``,
@@ -82,13 +84,14 @@ function nemesisTable(): string {
   const rows = nodeFaultKinds.map((kind) => [
     `\`${kind}\``,
     faultKinds[kind].effect.replace("board", "node") + (details[kind] ?? ""),
-    survivableFaultKinds.some((each) => each === kind) ? "yes" : "no",
+    [...survivableFaultKinds, ...backingFaultKinds].some((each) => each === kind) ? "yes" : "no",
     needsOfNodes(kind).join("; "),
   ]);
   return table(["kind", "what happens", "part of `all`", "needs"], rows);
 }
 
 function needsOfNodes(kind: keyof typeof faultKinds): readonly string[] {
+  if (kind === "reset" || kind === "failover") return [kind === "reset" ? "`--with` or `--outside`" : "`--with`"];
   const simulated = { bench: { boards: [0, 1] }, isRealTime: false };
   const works = (setup: object): boolean => whyImpossible(kind, { ...simulated, ...setup }, true) === null;
   const inSimulator = works({ lacksWallClock: true })

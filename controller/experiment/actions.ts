@@ -51,6 +51,10 @@ export function effectsOf(fault: Fault, surroundings: Surroundings, planner: Pla
       const effect = held("noise", { kind: "setNoise", noise }, { kind: "setNoise", noise: null });
       return { targets: [], effects: [effect] };
     }
+    case "failover": {
+      const effect = held("failover", { kind: "setFailover", isOn: true }, { kind: "setFailover", isOn: false });
+      return { targets: [], effects: [effect] };
+    }
     case "add-member":
     case "remove-member":
     case "demote-member": {
@@ -71,7 +75,7 @@ const membershipActions = {
 } as const;
 type MembershipFaultKind = keyof typeof membershipActions;
 /** A fault that affects each of its boards separately. */
-type BoardFault = Exclude<Fault, { readonly kind: CableFaultKind | MembershipFaultKind }>;
+type BoardFault = Exclude<Fault, { readonly kind: CableFaultKind | MembershipFaultKind | "failover" }>;
 
 function boardEffects(fault: BoardFault, board: string): readonly Effect[] {
   const running = `running ${board}`;
@@ -117,6 +121,15 @@ function boardEffects(fault: BoardFault, board: string): readonly Effect[] {
     case "adapter": {
       const set = (isOn: boolean): BenchAction => ({ kind: "setAdapterFault", board, name: fault.name, isOn });
       return [held(`adapter ${fault.name} ${board}`, set(true), set(false))];
+    }
+    case "disconnect":
+      return (fault.loses === "both" ? (["incoming", "outgoing"] as const) : [fault.loses]).map((direction) => {
+        const set = (isOn: boolean): BenchAction => ({ kind: "setBackingLoss", board, direction, isOn });
+        return held(`backing ${direction} ${board}`, set(true), set(false));
+      });
+    case "reset": {
+      const set = (isOn: boolean): BenchAction => ({ kind: "setResets", board, isOn });
+      return [held(`resets ${board}`, set(true), set(false))];
     }
     case "clock-jump":
       return [momentary({ kind: "jumpClock", board, byUs: fault.byUs })];

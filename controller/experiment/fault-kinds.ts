@@ -3,11 +3,13 @@
 import type { BenchKind } from "../base/bench.ts";
 import type { FaultKind } from "./model.ts";
 import { adapterFaultName } from "./programs/adapter-kinds.ts";
+import { type Backing, hasBackingLinks } from "./programs/backing.ts";
 
 /** How a user's own nodes run. */
 export type NodeSetup = {
   readonly bench: { readonly boards: readonly unknown[] };
   readonly network?: object | undefined;
+  readonly backing?: Backing | undefined;
   readonly isRealTime: boolean;
   readonly lacksWallClock?: boolean | undefined;
 };
@@ -56,9 +58,15 @@ function clock(isWall: boolean): Needs {
   return { ...controlOf("clock", lack), prepared: "clock" };
 }
 
-const peers: Needs = { lack: ({ bench }) => (bench.boards.length > 1 ? null : "it needs at least two nodes") };
+const lackOfPeers = ({ bench }: NodeSetup): string | null =>
+  bench.boards.length > 1 ? null : "it needs at least two nodes";
+const peers: Needs = { lack: lackOfPeers };
+/** A single node has links too, if it has a backing service. */
+const links: Needs = {
+  lack: (setup, isDrawn) => (isDrawn && hasBackingLinks(setup.backing) ? null : lackOfPeers(setup)),
+};
 const lossyLinks: Needs = {
-  ...peers,
+  lack: (setup) => (hasBackingLinks(setup.backing) ? null : lackOfPeers(setup)),
   notOn: { local: tcp, netns: tcp, qemu: tcp, rack: tcp },
   onBoards: ["agent", "agent"],
   prepared: "relay",
@@ -88,15 +96,25 @@ const adapters: Needs = {
   lack: ({ network }) => (network === undefined ? "without --network, there is no adapter" : null),
   onBoards: [null, "agent"],
 };
+const backingLinks: Needs = {
+  notForRaft: "Adrift's Raft has no backing service",
+  lack: ({ backing }) =>
+    hasBackingLinks(backing) ? null : "without --with or --outside, the nodes have no backing service",
+  onBoards: [null, null],
+};
+const builtInBacking: Needs = {
+  ...backingLinks,
+  lack: ({ backing }) => ((backing?.builtIn.length ?? 0) > 0 ? null : "only the services of --with can fail over"),
+};
 /** Why own nodes have neither the faults nor the targets that depend on Raft's state. */
 export const unknownRoles = "the bench does not know leaders and members among your own nodes";
 
 /** The kinds of experiments, and `partition`, which only `--nemesis` has. */
 export const faultKinds: { readonly [Kind in FaultKind | "partition"]: ReturnType<typeof entry> } = {
-  partition: entry("partition:", "some nodes cannot reach each other", peers),
+  partition: entry("partition:", "some nodes cannot reach each other", links),
   cut: entry("cut", "cables are disconnected", {}, "unlinks"),
   flap: entry("flapping", "cables are disconnected and reconnected repeatedly", {}, "unlinks"),
-  "one-way": entry("one-way", "boards can only send, or only receive", { ...peers, onBoards: ["devices", "agent"] }),
+  "one-way": entry("one-way", "boards can only send, or only receive", { ...links, onBoards: ["devices", "agent"] }),
   split: entry("split:", "no board receives messages from another group", {}, "unlinks"),
   isolate: entry("isolated:", "these boards are separated from all others", {}, "unlinks"),
   "switch-off": entry("off:", "a switch has no power", switches, "unlinks"),
@@ -116,6 +134,9 @@ export const faultKinds: { readonly [Kind in FaultKind | "partition"]: ReturnTyp
   "clock-jump": entry("clock jumps:", "a wall clock is set wrong", clock(true), "momentary"),
   lie: entry("lies:", "a node lies to the others", liars),
   adapter: entry("adapter:", "a server's adapter carries out a fault of its own", adapters),
+  disconnect: entry("disconnected:", "nodes cannot reach their backing services", backingLinks),
+  reset: entry("resets:", "connections to backing services end between a command and its reply", backingLinks),
+  failover: entry("failover", "the leader of the built-in backing services crashes", builtInBacking),
   "transfer-leadership": request("hand over to", "the leader transfers its leadership (§3.10)"),
   "add-member": request("join:", "boards are added to the cluster in one change"),
   "remove-member": request("leave:", "boards are removed from the cluster in one change, until they are added again"),

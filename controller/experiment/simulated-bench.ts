@@ -112,6 +112,9 @@ export function carryOut(
       return;
     case "setManner":
     case "setAdapterFault":
+    case "setBackingLoss":
+    case "setResets":
+    case "setFailover":
       // Experiments with Raft's boards cannot ask for it.
       return;
     case "transferLeadership":

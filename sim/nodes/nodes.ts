@@ -111,7 +111,8 @@ export type Loss =
   | "silent sender"
   | "unknown receiver"
   | "refused"
-  | "closed connection";
+  | "closed connection"
+  | "reset";
 
 /** The name of the cable between two nodes of `meshOf`, whose order does not matter. */
 export function cableBetween(one: string, other: string): string {

@@ -133,7 +133,10 @@ export class ProcessMachines implements Machines {
         throw new BenchFailure("Boards communicate over TCP here, so messages cannot be lost or duplicated.");
       case "setManner":
       case "setAdapterFault":
-        throw new BenchFailure("Boards run Raft here, which has neither liars nor adapters.");
+      case "setBackingLoss":
+      case "setResets":
+      case "setFailover":
+        throw new BenchFailure("Boards run Raft here, which has no liars, adapters or backing services.");
       default:
         action satisfies never;
     }

@@ -123,7 +123,7 @@ function conditionOf(fault: Fault, boards: readonly string[]): string {
 /** The target as written in the experiment's file. */
 function hit(fault: Fault): string {
   if (fault.kind === "split") return fault.groups.map((group) => group.join(", ")).join(" | ");
-  if (fault.kind === "noise") return "";
+  if (!("target" in fault)) return "";
   return fault.kind === "one-way"
     ? `${formatTarget(fault.target)}, losing what is ${fault.loses}`
     : formatTarget(fault.target);

@@ -3,6 +3,7 @@
 import { type Command, Option } from "commander";
 import type { Shell } from "../../base/shell.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
+import { builtInServices } from "../../experiment/programs/backing.ts";
 import { topologyNames } from "../../experiment/programs/topology.ts";
 import { latencyDistributions, workloadNames, workloadPromises } from "../../experiment/programs/workload-names.ts";
 import { nodeCountMax, type TestOptions } from "../../runs/tester/test-options.ts";
@@ -20,6 +21,8 @@ import {
   numberFrom,
   oneOf,
   scheduleOption,
+  servicesOption,
+  variablesOption,
 } from "./options.ts";
 
 const day = 86_400;
@@ -36,6 +39,9 @@ const notInStages = [
   "latencyDist",
   "availability",
   "network",
+  "with",
+  "outside",
+  "beforeEach",
 ];
 /** A model file determines the requests, and what must hold. */
 const notWithModels = [
@@ -102,6 +108,17 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       oneOf(latencyDistributions),
       "constant",
     )
+    .option(
+      "--with <services>",
+      `backing services for the nodes, separated by commas: ${builtInServices.join(", ")}`,
+      servicesOption,
+    )
+    .option(
+      "--outside <variables>",
+      "environment variables with the addresses of databases, which faults then reach",
+      variablesOption,
+    )
+    .option("--before-each <command>", "a shell command that resets those databases before each run")
     .option("--network", "give the nodes a network, to run real servers (needs --bench netns or a rack)")
     .option(
       "--memory-limit <MiB>",

@@ -7,6 +7,7 @@ import { closest } from "../../../hardware/suggestion.ts";
 import { listed } from "../../base/words.ts";
 import { type ConsistencyModel, consistencyModels, isConsistencyModel } from "../../check/isolation/levels.ts";
 import { adapterFaultName, adapterKind } from "../../experiment/programs/adapter-kinds.ts";
+import { type BuiltInService, builtInServices, variableName } from "../../experiment/programs/backing.ts";
 import { nodeCountMax, type TestOptions } from "../../runs/tester/test-options.ts";
 import { nodeFaultKinds } from "../../tester/plan/faults/kinds.ts";
 import { parseSchedule } from "../../tester/plan/stage-schedule.ts";
@@ -31,6 +32,23 @@ export function faultsOption(text: string): TestOptions["nemesis"] {
     const name = adapterFaultName(part.trim());
     return name === null ? oneOf([...nodeFaultKinds, adapterKind("NAME"), "all"])(part.trim()) : adapterKind(name);
   });
+}
+
+/** Parses a list of built-in backing services. The option may be repeated. */
+export function servicesOption(text: string, earlier: readonly BuiltInService[] = []): readonly BuiltInService[] {
+  const names = text.split(",").map((part) => part.trim());
+  const other = names.find(
+    (name) => findWord(name, builtInServices) === undefined && closest(name, builtInServices) === null,
+  );
+  if (other === undefined) return [...earlier, ...names.map(oneOf(builtInServices))];
+  throw invalidValue(`It must be ${either(builtInServices)}. For any other database, use --outside.`, text);
+}
+
+/** Parses a list of environment variables. The option may be repeated. */
+export function variablesOption(text: string, earlier: readonly string[] = []): readonly string[] {
+  const names = text.split(",").map((part) => part.trim());
+  if (names.every((name) => variableName.pattern.test(name))) return [...earlier, ...names];
+  throw new InvalidArgumentError(`It must be ${variableName.rule}, without a $.`);
 }
 
 /** Returns a parser for a number from `min` to `max`. It also converts other units to `unit`. */

@@ -132,6 +132,10 @@ function resolveFault(entry: FaultEntry, path: Path, problems: Problems): Fault 
       return { kind: entry.fault, target: parseTarget(entry.target), byUs: parseDurationUs(entry.by) };
     case "adapter":
       return { kind: entry.fault, target: parseTarget(entry.target), name: entry.name };
+    case "disconnect":
+      return { kind: entry.fault, target: parseTarget(entry.target), loses: entry.loses ?? "both" };
+    case "failover":
+      return { kind: entry.fault };
     case "lie":
       return { kind: entry.fault, target: parseTarget(entry.target), manner: entry.manner };
     default:

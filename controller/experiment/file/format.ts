@@ -112,6 +112,9 @@ export function faultFields(fault: Fault) {
       };
     case "flap":
       return { fault: fault.kind, ...at(fault.target), period: formatDurationUs(fault.periodUs) };
+    case "failover":
+      return { fault: fault.kind };
+    case "disconnect":
     case "one-way":
     case "broker-down":
       return { fault: fault.kind, ...at(fault.target), loses: fault.loses };

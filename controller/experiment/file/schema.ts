@@ -14,6 +14,7 @@ import { consistencyModels } from "../../check/isolation/levels.ts";
 import { broadcastPromiseNames } from "../../check/workloads/orders.ts";
 import { faultKinds } from "../fault-kinds.ts";
 import { faultName } from "../programs/adapter-kinds.ts";
+import { builtInServices, variableName } from "../programs/backing.ts";
 import { topologyNames } from "../programs/topology.ts";
 import { latencyDistributions, workloadNames } from "../programs/workload-names.ts";
 import type { Fields } from "../services/service.ts";
@@ -219,6 +220,12 @@ const fault = z.discriminatedUnion("fault", [
       .describe("two-faced: every second node gets false values; echoes-falsely: all do; silent: it sends nothing"),
   }),
   faultOf("adapter", { ...held, name: z.string(faultName.rule).regex(faultName.pattern, faultName.rule) }),
+  faultOf("disconnect", {
+    ...held,
+    loses: z.enum(["incoming", "outgoing", "both"]).optional().describe("Replies, requests, or by default both"),
+  }),
+  faultOf("reset", held),
+  faultOf("failover", lasting),
   faultOf("transfer-leadership", {
     ...moments,
     target: target.optional(),
@@ -314,6 +321,19 @@ export const experimentFile = z
       .optional()
       .describe("With `program`: the number of nodes, n0, n1 and so on, or their names. 5 by default"),
     latency: duration.optional().describe("With `program`: the mean travel time of a message between two nodes"),
+    with: z
+      .array(z.enum(builtInServices))
+      .optional()
+      .describe("With `program`: the services that Adrift's boards provide to it"),
+    outside: z
+      .array(z.string(variableName.rule).regex(variableName.pattern, variableName.rule))
+      .optional()
+      .describe("With `program`: the environment variables with the addresses of its databases"),
+    beforeEach: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("With `program`: a shell command that resets its databases before each run"),
     network: z.boolean().optional().describe("With `program`: whether nodes may use their boards' cables themselves"),
     memoryLimit: wholeNumber(16, 1_000_000).optional().describe("With `network`: the MiB for a node and its server"),
     startLimit: duration

@@ -28,6 +28,8 @@ function whatOf(fault: Fault): string {
       return `split ${fault.groups.map((group) => group.join(", ")).join(" | ")}`;
     case "noise":
       return `noise: ${fault.lossPpm} ppm lost, ${fault.duplicationPpm} ppm twice, ${fault.delayPpm} ppm late by up to ${formatDurationUs(fault.delayUsMax)}`;
+    case "failover":
+      return fault.kind;
     case "flap":
       return `flap ${formatTarget(fault.target)} every ${formatDurationUs(fault.periodUs)}`;
     case "one-way":

@@ -12,6 +12,7 @@ import { type ExperimentFile, experimentFile } from "../file/schema.ts";
 import { formatTarget, withNames } from "../file/target.ts";
 import type { Experiment, ScheduledFault, Target } from "../model.ts";
 import { isRoleName } from "../services/services.ts";
+import { type Backing, backingOf } from "./backing.ts";
 import type { ServerSettings } from "./server-settings.ts";
 import { type WorkloadName, workloadNames } from "./workload-names.ts";
 
@@ -31,6 +32,7 @@ export type ProgramExperiment = Pick<Experiment, "name" | "description" | "bench
     readonly latencyUs: number;
     /** Set if the nodes may use the network. Missing limits have their defaults. */
     readonly network?: ServerSettings;
+    readonly backing?: Backing | undefined;
   };
 
 /** Whether the text of an `experiment.yaml` names a program. The text may be invalid. */
@@ -56,6 +58,7 @@ export function parseProgramExperiment(text: string, fileName: string, origin: O
     folder: file.folder,
     model: file.model,
     recorded: file.recorded,
+    backing: backingOf(file),
     ...(Array.isArray(file.nodes) ? { nodeCount: null, nodeNames: file.nodes } : { nodeCount: file.nodes ?? null }),
     workload: resolveKind(workload.kind, problems),
     clients: workload.clients ?? null,

@@ -26,6 +26,12 @@ export const lies: { readonly [Each in Manner]: string } = {
   silent: "the other nodes get nothing",
 };
 
+const disconnections = {
+  both: "cannot reach the backing services",
+  incoming: "can send to the backing services, but not receive their replies",
+  outgoing: "cannot send to the backing services",
+} as const;
+
 /** The sentence for the start of a fault. */
 export function faultSentence(fault: AnyFault, targets: readonly string[]): string {
   const names = listed(targets);
@@ -77,6 +83,12 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
       return `the ${verb("clock", "clocks")} of ${names} ${verb("jumps", "jump")} by ${formatDurationUs(fault.byUs)}.`;
     case "lie":
       return `${names} ${verb("lies", "lie")}: ${lies[fault.manner]}.`;
+    case "disconnect":
+      return `${names} ${disconnections[fault.loses]}.`;
+    case "reset":
+      return `the connections of ${names} to the backing services are reset between a command and its reply.`;
+    case "failover":
+      return "the leader of the backing services crashes.";
     case "adapter":
       return `the adapter is asked to begin "${fault.name}" on ${names}.`;
     case "transfer-leadership":
@@ -133,6 +145,12 @@ export function healSentence(fault: AnyFault, targets: readonly string[]): strin
       return `${names} ${verb("continues", "continue")}.`;
     case "lie":
       return `${names} ${verb("is", "are")} honest again.`;
+    case "disconnect":
+      return `${names} can reach the backing services again.`;
+    case "reset":
+      return `the connections of ${names} are no longer reset.`;
+    case "failover":
+      return "the former leader of the backing services starts again.";
     case "adapter":
       return `the adapter ends "${fault.name}" on ${names}.`;
     default:

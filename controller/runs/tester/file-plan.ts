@@ -53,6 +53,7 @@ export function planOfFile(
     recorded,
     faultIntervalUs: 0,
     network: experiment.network,
+    backing: experiment.backing,
   };
   // As in `--nemesis`, an overlap may leave a fault without effect, but each kind must happen.
   const wanted = recorded === undefined ? [] : faults.map(({ fault }) => fault);

@@ -4,6 +4,7 @@ import type { TextFile } from "../../base/built-in.ts";
 import { UserError } from "../../base/shell.ts";
 import { defaultConsistencyModel } from "../../check/isolation/levels.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";
+import { backingOf } from "../../experiment/programs/backing.ts";
 import { benchOfNodes } from "../../tester/plan/find-bench.ts";
 import type { Latency, RunSettings } from "../../tester/plan/settings.ts";
 import type { Workload, WorkloadSettings } from "../../tester/plan/workloads/workload.ts";
@@ -33,6 +34,7 @@ export function settingsOf(
     sparesMajority: options.spareMajority === true,
     faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
     network: networkOf(options, workload),
+    backing: backingOf(options),
   };
 }
 

@@ -2,6 +2,7 @@
 
 import type { ConsistencyModel } from "../../check/isolation/levels.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
+import type { BackingOptions } from "../../experiment/programs/backing.ts";
 import type { TopologyName } from "../../experiment/programs/topology.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
 import type { NodeFaultKind } from "../../tester/plan/faults/kinds.ts";
@@ -9,7 +10,7 @@ import type { LatencyDistribution } from "../../tester/plan/settings.ts";
 import type { StageName } from "../../tester/plan/stage-names.ts";
 
 /** The options as commander parses them. */
-export type TestOptions = {
+export type TestOptions = BackingOptions & {
   readonly workload: WorkloadName;
   /** The path of a model file, which replaces `workload`. */
   readonly model?: string;

@@ -4,6 +4,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
 import type { ExperimentFile } from "../../experiment/file/schema.ts";
 import type { ScheduledFault } from "../../experiment/model.ts";
+import type { Backing } from "../../experiment/programs/backing.ts";
 import type { ServerSettings } from "../../experiment/programs/server-settings.ts";
 import type { latencyDistributions } from "../../experiment/programs/workload-names.ts";
 import type { Tried } from "./faults/exploration.ts";
@@ -59,6 +60,7 @@ export type RunSettings = {
   readonly stageCase?: StageCase;
   /** Set if the nodes may use their boards' cables themselves. */
   readonly network?: ServerSettings | undefined;
+  readonly backing?: Backing | undefined;
 };
 
 /** What shapes the faults of a run in a series. */

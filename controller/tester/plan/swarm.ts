@@ -69,6 +69,8 @@ const profiles: readonly Profile[] = [
   { tempo: short, kinds: ["pause"], isMixed: true },
   { tempo: brief, kinds: ["power-cut"] },
   { tempo: short, kinds: ["noise"] },
+  { tempo: quick, kinds: ["reset"] },
+  { tempo: short, kinds: ["failover"] },
   { tempo: uptime, kinds: ["crash", "power-cut"], victim: "hub", fileStops: 8 },
   { tempo: long, kinds: ["pause", "crash"] },
   { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },

@@ -4,6 +4,7 @@ import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { predates, type RunSettings } from "../plan/settings.ts";
 import { type NodeAddress, simulatedVariables } from "./addresses.ts";
+import { serviceVariables } from "./service-hosts.ts";
 
 /** How to start a program. */
 export type ProgramCommand = {
@@ -39,12 +40,16 @@ export type ProgramCommand = {
 export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
 
 /** The command with an environment in which Node.js programs keep virtual time. */
-export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "storedFormat">): ProgramCommand {
+export function inVirtualTime(
+  command: ProgramCommand,
+  run: Pick<RunSettings, "storedFormat" | "backing">,
+): ProgramCommand {
   // An exported function had no process then.
   const former = predates(8, run) && command.ownsOutput !== true && { ADRIFT_FORMER_TIME: "1" };
+  const services = serviceVariables(run.backing?.builtIn ?? []);
   return {
     ...command,
-    environment: { ...withoutCertificates(command), ...former, NODE_OPTIONS: optionsWithPreload(command) },
+    environment: { ...withoutCertificates(command), ...former, ...services, NODE_OPTIONS: optionsWithPreload(command) },
   };
 }
 

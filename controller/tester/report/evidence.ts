@@ -3,8 +3,9 @@
 import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { hasBackingLinks } from "../../experiment/programs/backing.ts";
 import type { ModelRecovery } from "../clients/ending.ts";
-import { nodeFaultKinds } from "../plan/faults/kinds.ts";
+import { backingFaultKinds, nodeFaultKinds } from "../plan/faults/kinds.ts";
 import type { FaultEffects, RecordedRun } from "../run/result.ts";
 import { effectTexts, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
 import { kindsTried } from "../verdict/faults.ts";
@@ -33,7 +34,8 @@ export function evidenceOf(result: RecordedRun): RunEvidence {
   const ofModel = recovery?.ofModel;
   const faults = reachedFaults(result);
   const tried = kindsTried({ faults });
-  const kinds = [...nodeFaultKinds, ...(result.offeredFaults ?? [])];
+  const lacking: readonly string[] = hasBackingLinks(result.backing) ? [] : backingFaultKinds;
+  const kinds = [...nodeFaultKinds.filter((kind) => !lacking.includes(kind)), ...(result.offeredFaults ?? [])];
   const counts: { [kind: string]: number } = {};
   for (const { kind } of faults) counts[kind] = (counts[kind] ?? 0) + 1;
   const phaseOf = ({ invokedAtUs, isFinal }: Call): string => {

@@ -7,6 +7,7 @@ import type { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
+import type { StartServices } from "../world/backing/services.ts";
 import type { Traffic } from "../world/traffic.ts";
 
 /** The parts of a run that its director uses. `load` only keeps the calls. */
@@ -32,7 +33,8 @@ export type Director = {
   carry(flight: Flight): void;
 };
 
-/** The settings of a run. Those of a stage also create its director. */
+/** The settings of a run. Those of a stage also create its director, and those with simulated backing services start these. */
 export type DirectedSettings = RunSettings & {
   readonly createDirector?: (settings: RunSettings, parts: DirectorParts) => Director;
+  readonly startServices?: StartServices | undefined;
 };

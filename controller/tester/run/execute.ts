@@ -19,6 +19,7 @@ import { ProcessHost } from "../programs/process/host.ts";
 import { messageIds } from "../programs/process/message-ids.ts";
 import type { OpenFile } from "../programs/process/open-resources.ts";
 import type { Transcript } from "../programs/process/transcript.ts";
+import type { StartServices } from "../world/backing/services.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
@@ -72,6 +73,7 @@ export async function executeRun(
   );
   const ledgers = new TimestampLedgers(tools.cleanup);
   const log = new TimedLog();
+  const startServices = await servicesFor(settings);
   const record = (guard: Guard | null) => {
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
@@ -80,7 +82,7 @@ export async function executeRun(
     if (program.kind === "module" && program.output !== undefined)
       program.output.target = { logFolder: tools.logFolder, onErrorLine };
     const driver: RunDriver = new RunDriver(
-      { ...settings, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
+      { ...settings, startServices, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
       startHostOf(program, settings, data, ledgers, { ...tools, onErrorLine }),
       tools.watcher,
       guard,
@@ -105,6 +107,13 @@ export async function executeRun(
     bypasses: [...(result.bypasses ?? []), ...bypasses],
     ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
   };
+}
+
+/** Imports lazily, since few tests need the simulator's boards. */
+async function servicesFor({ backing, isRealTime }: RunSettings): Promise<StartServices | undefined> {
+  if (backing === undefined || backing.builtIn.length === 0 || isRealTime) return undefined;
+  const { loadServices } = await import("../world/backing/cluster/index.ts");
+  return loadServices(backing.builtIn);
 }
 
 /** Executes a run to its end. An error of the program is part of the result. */

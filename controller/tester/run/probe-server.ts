@@ -22,7 +22,7 @@ const pollEveryMs = 50;
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
-  settings: Pick<RunSettings, "bench" | "storedFormat">,
+  settings: Pick<RunSettings, "bench" | "storedFormat" | "backing">,
   { cleanup, logFolder }: RunTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));

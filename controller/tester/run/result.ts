@@ -4,6 +4,7 @@ import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
+import type { Backing } from "../../experiment/programs/backing.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import type { Recovery } from "../clients/ending.ts";
 import type { DrawnEntry, IdleFault, NodeFault } from "../plan/faults/kinds.ts";
@@ -85,6 +86,7 @@ export type RecordedRun = {
   readonly isFlooded?: true;
   /** Set if the nodes used the network themselves. That traffic is not among the events. */
   readonly hasNetwork?: true;
+  readonly backing?: Backing | undefined;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */

@@ -14,12 +14,14 @@ import { excerpt } from "../programs/process/line-break.ts";
 import { isSocketCall } from "../world/sockets/socket-calls.ts";
 import { SocketNetwork } from "../world/sockets/socket-network.ts";
 import type { Traffic } from "../world/traffic.ts";
+import type { RunServices } from "./run-services.ts";
 
 /** The parts of a run that its sockets use. */
 export type SocketParts = {
   readonly world: NodeWorld;
   readonly traffic: Traffic;
   readonly random: Random;
+  readonly services: RunServices | null;
   /** An HTTP server has begun to listen on its port. */
   onReady(node: string): void;
   /** A node has written to a socket. */
@@ -44,11 +46,16 @@ export class RunSockets {
 
   constructor(settings: RunSettings, parts: SocketParts) {
     const { bench, latency } = settings;
+    const { services } = parts;
     this.#hasServers = hasServers(settings);
     this.#parts = parts;
     this.#network = new SocketNetwork({
       ...parts,
       latency,
+      backing: services ?? undefined,
+      servicePorts: services?.ports,
+      // A reply of a service is not the program's doing.
+      onSent: (message) => services?.machines.includes(message.src) || parts.onSent(message),
       nodes: bench.boards.map(({ name }) => name),
       onListen: (node, listening) => this.#noteListener(node, listening),
       onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),

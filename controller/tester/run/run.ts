@@ -16,6 +16,7 @@ import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
+import { BackingLinks } from "../world/backing/links.ts";
 import { DiskFaults } from "../world/disk/disk-faults.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import { DrawnStops, RecordedStops, type StopChoice, type StopKind } from "../world/disk/stop-choice.ts";
@@ -30,6 +31,7 @@ import { byMoment } from "../world/moment-random.ts";
 import { scheduledNoise, Traffic } from "../world/traffic.ts";
 import type { DirectedSettings, Director } from "./director.ts";
 import type { RecordedRun } from "./result.ts";
+import { RunServices } from "./run-services.ts";
 import { hasServers, RunSockets } from "./run-sockets.ts";
 
 /** How long a node may take to start. */
@@ -43,6 +45,7 @@ export class Run {
   readonly world: NodeWorld;
   readonly load: Load;
   readonly disks: DiskFaults;
+  readonly executor: Executor;
   /** What the hosts have reported. */
   readonly bypasses: Bypass[] = [];
   /** When the clients began; `null` while nodes start. */
@@ -53,6 +56,7 @@ export class Run {
   readonly #settings: RunSettings;
   readonly #traffic: Traffic;
   readonly #sockets: RunSockets;
+  readonly #services: RunServices | null;
   readonly #flood: FloodWatch;
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
@@ -119,7 +123,14 @@ export class Run {
       carry,
       onDuplicate,
     });
+    const links = new BackingLinks();
+    this.#services = RunServices.start(settings, {
+      queue: world.queue,
+      links,
+      random: forDelays("resets") ?? random.fork("resets"),
+    });
     this.#sockets = new RunSockets(settings, {
+      services: this.#services,
       world,
       traffic: this.#traffic,
       random: forDelays("sockets") ?? random.fork("sockets"),
@@ -134,7 +145,9 @@ export class Run {
     // Before format 9, no fault touched a node's files.
     const disks = { directories: predates(9, settings) ? null : directories, choice, seed };
     this.disks = new DiskFaults({ world, traffic: this.#traffic, ...disks, giveUpCalls, onStop });
-    const executor: Executor = new Executor(world, this.#traffic, liars, this.disks);
+    const executor: Executor = new Executor(world, this.#traffic, liars, this.disks, links);
+    executor.observe(() => this.#services?.followFaults());
+    this.executor = executor;
     this.#clients = new Clients(world, workload, (request) => this.#sendRequest(request));
     const requests = workload.start(random.fork("requests"), workloadSettings);
     const records = () => ({ events: world.log, faults: this.faults });
@@ -219,6 +232,7 @@ export class Run {
   result(failure: NodeFailure | null): RecordedRun {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;
+    const doubt = this.#services?.doubt ?? null;
     return {
       nodes,
       beganAtUs,
@@ -230,11 +244,13 @@ export class Run {
       idleFaults: [...idle, ...disks.idle],
       drawn: drawn && [...drawn, ...disks.drawn],
       bypasses: [...this.bypasses, ...disks.bypasses],
+      backing: this.#settings.backing,
       diskStops: disks.stops,
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
       readSample: load.readSample,
       failure: failure?.toProgramFailure() ?? null,
+      ...(doubt !== null && { failure: null, benchFailure: doubt }),
       interrupted: false,
       lagUs: 0,
       ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),

@@ -14,7 +14,7 @@ import { isOfSocket } from "./socket-traffic.ts";
 
 type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes">;
 
-const partitions: readonly string[] = ["cut", "flap", "split", "isolate"];
+const partitions: readonly string[] = ["cut", "flap", "split", "isolate", "disconnect"];
 const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
 const withNetwork = "add --bench netns --network (docs/guide/real-servers.md)";
 const onLoopDisks = "To cut the power of a real file system, add --bench local, as root on Linux";

@@ -256,6 +256,7 @@ export const lossReasons = {
   "unknown receiver": "there is no such receiver",
   refused: "nothing listened on that port",
   "closed connection": "the receiver no longer had this connection",
+  reset: "the connection was reset",
 } as const satisfies Record<Loss, string>;
 
 function adviceFor(

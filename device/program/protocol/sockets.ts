@@ -53,3 +53,6 @@ export type SocketEvent = { readonly id: number } & (
   | { readonly kind: "accepted"; readonly acceptedId: number; readonly local: Place; readonly remote: Place }
   | { readonly kind: "datagram"; readonly remote: Place; readonly base64: string }
 );
+
+/** An entry of `ADRIFT_SERVICES`: a host of a backing service. `isOnLoopback`: its port of `localhost` leads there too. */
+export type ServicePlace = Place & { readonly name: string; readonly isOnLoopback: boolean };

@@ -18,6 +18,8 @@ export type Cast = {
   /** The only node of the run whose files are damaged: no system survives that on a majority. */
   readonly victim: string;
   readonly sparesMajority: boolean;
+  /** Whether partitions also come between nodes and their backing services. */
+  readonly hasBacking: boolean;
   /** Whether partitions use cables and cutters where those can give their shape. Otherwise the senders drop messages. */
   readonly cutsCables: boolean;
   readonly random: Random;
@@ -33,7 +35,8 @@ export type CastFault = Pick<NodeFault, "text" | "endText"> & {
 
 /** The faults for a shape. */
 export function castFault(shape: Shape, cast: Cast): CastFault {
-  if (shape.kind === "partition") return partition(shape.of, cast);
+  if (shape.kind === "partition")
+    return cast.hasBacking ? partitionWithBacking(shape.of, cast) : partition(shape.of, cast);
   const names = "of" in shape ? membersOf(shape.of, cast) : [cast.victim];
   const target: Target = { kind: "named", names };
   const single = (fault: Fault): CastFault => ({ ...wordsOf(fault, names), faults: [fault] });
@@ -41,8 +44,14 @@ export function castFault(shape: Shape, cast: Cast): CastFault {
   switch (shape.kind) {
     case "noise":
       return single({ kind: shape.kind, ...shape.noise });
-    case "one-way":
-      return { ...single({ kind: shape.kind, target, loses: shape.loses }), hit: names };
+    case "failover":
+      return { ...wordsOf({ kind: shape.kind }, []), faults: [{ kind: shape.kind }] };
+    case "one-way": {
+      const { kind, loses } = shape;
+      const ofBacking: readonly Fault[] = cast.hasBacking ? [{ kind: "disconnect", target, loses }] : [];
+      const ofPeers: readonly Fault[] = cast.nodes.length > 1 ? [{ kind, target, loses }] : [];
+      return { ...wordsOf({ kind, target, loses }, names), faults: [...ofPeers, ...ofBacking], hit: names };
+    }
     case "lie":
       return single({ kind: shape.kind, target, manner: cast.random.pick(manners) });
     case "clock-drift":
@@ -77,6 +86,18 @@ function membersOf(group: Group, { bench, nodes, sparesMajority, random }: Cast)
   }[group];
   const members = sparesMajority && wanted.length > minority ? nodes.slice(0, minority) : wanted;
   return bench.boards.map(({ name }) => name).filter((name) => members.includes(name));
+}
+
+/** A group loses the other nodes and the services. Half of the rings and bridges give way to a loss of the services alone. */
+function partitionWithBacking(shape: Group | "bridge" | "ring", cast: Cast): CastFault {
+  const isOfPeers = shape === "ring" || shape === "bridge";
+  if (isOfPeers && cast.nodes.length > 2 && cast.random.chance(1, 2)) return partition(shape, cast);
+  const ofPeers = isOfPeers || cast.nodes.length === 1 ? null : partition(shape, cast);
+  const names = ofPeers?.hit ?? membersOf(shape === "ring" ? "all" : "leader", cast);
+  const fault: Fault = { kind: "disconnect", target: { kind: "named", names }, loses: "both" };
+  const { text, endText } = wordsOf(fault, names);
+  if (ofPeers === null) return { faults: [fault], text, endText, hit: names };
+  return { ...ofPeers, faults: [...ofPeers.faults, fault], text: `${ofPeers.text} ${text}` };
 }
 
 function partition(shape: Group | "bridge" | "ring", cast: Cast): CastFault {

@@ -14,8 +14,18 @@ export const survivableFaultKinds = [
   "disk-full",
 ] as const;
 
+/** The faults that `all` adds if the nodes have backing services for them. */
+export const backingFaultKinds = ["reset", "failover"] as const;
+
 /** The faults that `--nemesis` accepts. */
-export const nodeFaultKinds = [...survivableFaultKinds, "clock-drift", "bit-rot", "lost-flush", "lie"] as const;
+export const nodeFaultKinds = [
+  ...survivableFaultKinds,
+  ...backingFaultKinds,
+  "clock-drift",
+  "bit-rot",
+  "lost-flush",
+  "lie",
+] as const;
 
 /** A fault of nodes or of the cables between them. */
 export type NodeFaultKind = (typeof nodeFaultKinds)[number] | AdapterKind;

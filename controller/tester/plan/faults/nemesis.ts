@@ -17,12 +17,19 @@ import type { BenchAction } from "../../../base/bench-action.ts";
 import type { FaultInjector } from "../../../experiment/fault-injector.ts";
 import { whyImpossible } from "../../../experiment/fault-kinds.ts";
 import type { Fault } from "../../../experiment/model.ts";
+import { hasBackingLinks } from "../../../experiment/programs/backing.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { RunSettings, TestSettings } from "../settings.ts";
 import { type Cast, type CastFault, castFault } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
-import { type DrawnEntry, type IdleFault, type NodeFaultKind, survivableFaultKinds } from "./kinds.ts";
+import {
+  backingFaultKinds,
+  type DrawnEntry,
+  type IdleFault,
+  type NodeFaultKind,
+  survivableFaultKinds,
+} from "./kinds.ts";
 import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { assumedTried, firstCalm, scenesInOrder, turnOf } from "./scene-order.ts";
 import type { FaultGroup, Moment, Shape } from "./scenes.ts";
@@ -40,14 +47,12 @@ const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", electio
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a run is asked to draw. */
-export function drawnKinds({
-  faults,
-  hasAllFaults,
-  offeredFaults = [],
-  swarm,
-}: TestSettings): readonly NodeFaultKind[] {
+export function drawnKinds(settings: TestSettings): readonly NodeFaultKind[] {
+  const { faults, hasAllFaults, offeredFaults = [], swarm } = settings;
   if (swarm !== undefined) return faults;
-  return [...new Set([...faults, ...(hasAllFaults === true ? [...survivableFaultKinds, ...offeredFaults] : [])])];
+  const ofBacking = backingFaultKinds.filter((kind) => whyImpossible(kind, settings) === null);
+  const ofAll = hasAllFaults === true ? [...survivableFaultKinds, ...ofBacking, ...offeredFaults] : [];
+  return [...new Set([...faults, ...ofAll])];
 }
 
 /** The kinds of all faults that a run may have, drawn or from an experiment. */
@@ -174,7 +179,7 @@ export class Nemesis implements FaultPlan {
 
   #castAround({ leader: known, findHub }: RunView, atUs: number): Cast {
     this.#record.leader(known, atUs);
-    const { bench, sparesMajority = false, swarm } = this.#settings;
+    const { bench, backing, sparesMajority = false, swarm } = this.#settings;
     const random = this.#random;
     const [standIn = ""] = this.#standIns;
     // The long faults of a leader and of its follower must hit two different nodes.
@@ -183,7 +188,8 @@ export class Nemesis implements FaultPlan {
     const followers = this.#standIns.filter((node) => node !== leader);
     const nodes = [leader, ...shuffled(followers, random)];
     this.#victim ??= leader;
-    return { bench, nodes, victim: this.#victim, sparesMajority, cutsCables: this.#cutsCables, random };
+    const hasBacking = hasBackingLinks(backing);
+    return { bench, nodes, hasBacking, victim: this.#victim, sparesMajority, cutsCables: this.#cutsCables, random };
   }
 
   #addWrites(beginUs: number, endUs: number): void {

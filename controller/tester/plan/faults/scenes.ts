@@ -41,11 +41,11 @@ export type Shape = Timing &
     | { readonly kind: "partition"; readonly of: Group | "bridge" | "ring" }
     | { readonly kind: "one-way"; readonly of: Group; readonly loses: "incoming" | "outgoing" }
     | { readonly kind: "noise"; readonly noise: NoiseSettings }
-    | { readonly kind: "crash" | "pause" | "power-cut" | "disk-full" | "lie"; readonly of: Group }
+    | { readonly kind: "crash" | "pause" | "power-cut" | "disk-full" | "lie" | "reset"; readonly of: Group }
     | { readonly kind: "clock-jump"; readonly of: Group; readonly byUs: number }
     | { readonly kind: "clock-drift"; readonly of: Group; readonly driftPpm: number }
     | { readonly kind: AdapterKind; readonly of: Group; readonly name: string }
-    | { readonly kind: "bit-rot" | "lost-flush" }
+    | { readonly kind: "bit-rot" | "lost-flush" | "failover" }
   );
 
 /** Faults that overlap, or follow each other closely. */
@@ -87,6 +87,8 @@ const shapes: readonly Shape[] = [
   { kind: "bit-rot" },
   { kind: "lost-flush" },
   { kind: "lie", of: "leader" },
+  ...(["all", "leader", "follower"] as const).map((of) => ({ kind: "reset", of }) as const),
+  { kind: "failover" },
 ];
 
 /** Only drawn scenes have these. The list above is fixed, since stored runs depend on its order. */
@@ -145,6 +147,8 @@ export const openingScenes: readonly FaultGroup[] = [
   restartBehindCut,
   blackout,
   [{ kind: "pause", of: "leader", during: [0, 0.5], awaitsFailover: true }],
+  [{ kind: "reset", of: "all", during: [0, 0.5] }],
+  [{ kind: "failover", during: [0, 0.5] }],
   crashOnFullDisk,
   staleCandidates,
   blackout,

@@ -3,6 +3,7 @@
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { BenchAction, NoiseSettings } from "../../../base/bench-action.ts";
 import { setCondition } from "../../../experiment/simulated-bench.ts";
+import type { BackingLinks } from "../backing/links.ts";
 import type { DiskFaults } from "../disk/disk-faults.ts";
 import type { Liars } from "../liars.ts";
 import type { Traffic } from "../traffic.ts";
@@ -11,20 +12,33 @@ import type { Traffic } from "../traffic.ts";
 export class Executor {
   /** The noise that the last `setNoise` has set; `null` if there is none. */
   noise: NoiseSettings | null = null;
+  readonly backingLinks: BackingLinks;
+  readonly #observers: (() => void)[] = [];
   readonly #world: NodeWorld;
   readonly #traffic: Traffic;
   readonly #liars: Liars;
   readonly #disks: DiskFaults;
 
-  constructor(world: NodeWorld, traffic: Traffic, liars: Liars, disks: DiskFaults) {
+  constructor(world: NodeWorld, traffic: Traffic, liars: Liars, disks: DiskFaults, backingLinks: BackingLinks) {
+    this.backingLinks = backingLinks;
     this.#world = world;
     this.#traffic = traffic;
     this.#liars = liars;
     this.#disks = disks;
   }
 
+  /** Calls `observer` after each action. */
+  observe(observer: () => void): void {
+    this.#observers.push(observer);
+  }
+
   /** @param planUs The time since the clients began. */
   carryOut(action: BenchAction, planUs = 0): void {
+    this.#apply(action, planUs);
+    for (const observer of this.#observers) observer();
+  }
+
+  #apply(action: BenchAction, planUs: number): void {
     const world = this.#world;
     switch (action.kind) {
       case "cut":
@@ -69,6 +83,11 @@ export class Executor {
       case "withhold":
       case "deliver":
         this.#traffic.setWithheld(action.from, action.to, action.kind === "withhold");
+        return;
+      case "setBackingLoss":
+      case "setResets":
+      case "setFailover":
+        this.backingLinks.carryOut(action);
         return;
       case "switchOff":
       case "switchOn":

@@ -12,6 +12,7 @@ import type {
 import { Fingerprint } from "../../../../sim/kernel/fingerprint.ts";
 import type { Loss, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { simulatedAddress } from "../../programs/addresses.ts";
+import type { ServicePorts } from "../backing/service-ports.ts";
 import { Conversation } from "./conversation.ts";
 import { PacketTrace, type TraceLog } from "./packet-trace.ts";
 import { payloadFields } from "./payload.ts";
@@ -23,6 +24,7 @@ export type NetworkParts = WireParts &
   TraceLog & {
     readonly world: Pick<NodeWorld, "notify">;
     readonly nodes: readonly string[];
+    readonly servicePorts?: ServicePorts | undefined;
     onListen(node: string, listening: Listening): void;
     /** Another node has tried a TCP port on which this one listens only for itself. */
     onUnreachable(node: string, listening: Listening): void;
@@ -147,7 +149,9 @@ export class SocketNetwork {
 
   #connect(process: Process, id: number, local: Place, remote: Place): void {
     const { node } = process;
-    const peerNode = this.#nodesByAddress.get(remote.address) ?? node;
+    const { servicePorts } = this.#parts;
+    const host = servicePorts?.hostAt(remote.address);
+    const peerNode = host?.service ?? this.#nodesByAddress.get(remote.address) ?? node;
     const conversation = node === peerNode ? undefined : new Conversation(this.#parts, node, peerNode, remote.port);
     const endpoint = this.#createEndpoint({
       node,
@@ -156,7 +160,11 @@ export class SocketNetwork {
       traceOf: conversation?.traceOfClient,
     });
     process.connections.set(id, endpoint);
-    endpoint.connect(() => this.#accept(peerNode, remote, node, local, conversation), conversation?.traceOfConnect());
+    const accept = (): TcpEndpoint | null =>
+      servicePorts && host && conversation
+        ? servicePorts.accept(host, remote.port, { wire: this.#wire, node, place: local, conversation })
+        : this.#accept(peerNode, remote, node, local, conversation);
+    endpoint.connect(accept, conversation?.traceOfConnect());
   }
 
   /** Creates the end for a SYN, unless the port is closed. The program gets it when the handshake is complete. */

@@ -3,6 +3,7 @@
 import type { Random } from "../../../../device/random.ts";
 import type { Loss, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import type { Latency } from "../../plan/settings.ts";
+import type { BackingLinks } from "../backing/links.ts";
 import { travelUs } from "../latency.ts";
 import type { Traffic } from "../traffic.ts";
 import type { PacketTrace } from "./packet-trace.ts";
@@ -13,6 +14,8 @@ export type WireParts = {
   readonly traffic: Pick<Traffic, "fateOf">;
   readonly latency: Latency;
   readonly random: Random;
+  /** Set if some machines are those of backing services, which no cable reaches. */
+  readonly backing?: { readonly machines: readonly string[]; readonly links: BackingLinks } | undefined;
 };
 
 /** Why a machine has rejected a packet; `null` if it has passed it on. `held`: the receiver completes the trace later. */
@@ -56,7 +59,7 @@ export class Wire {
       notBeforeUs,
       world.nowUs + (from === to ? loopbackUs : travelUs(latency, false, random)),
     );
-    const fate = from === to ? [0] : world.reaches(from, to) ? traffic.fateOf(from, to) : "cut";
+    const fate = from === to ? [0] : this.#reaches(from, to) ? traffic.fateOf(from, to) : "cut";
     if (typeof fate === "string") {
       trace?.loseAtOnce(fate);
       return arrivalUs;
@@ -66,9 +69,16 @@ export class Wire {
     return arrivalUs;
   }
 
+  #reaches(from: string, to: string): boolean {
+    const { world, backing } = this.#parts;
+    if (backing?.machines.includes(to)) return !backing.links.loses(from, "outgoing");
+    if (backing?.machines.includes(from)) return !backing.links.loses(to, "incoming");
+    return world.reaches(from, to);
+  }
+
   #arrive({ from, to, trace, isForClient, arrive }: Packet): void {
     const isDead = this.unpowered.has(to) && isForClient !== true;
-    const loss = !this.#parts.world.reaches(from, to) ? "cut" : isDead ? "dead receiver" : arrive();
+    const loss = !this.#reaches(from, to) ? "cut" : isDead ? "dead receiver" : arrive();
     if (loss === null) trace?.arrive();
     else if (loss !== "held") trace?.lose(loss);
   }

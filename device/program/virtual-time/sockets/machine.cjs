@@ -1,7 +1,7 @@
 "use strict";
 /** The addresses and ports of this node's simulated machine. */
 
-/** @import { Place } from "../../protocol/sockets.ts" */
+/** @import { Place, ServicePlace } from "../../protocol/sockets.ts" */
 const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { createRandom } = require("../seeded.cjs");
@@ -14,6 +14,8 @@ const ownName = process.env["ADRIFT_NODE"] ?? "";
 /** The bench numbers the nodes in the same way. */
 const nodeAddresses = nodes.map((_name, index) => `10.80.0.${index + 1}`);
 const ownAddress = nodeAddresses[nodes.indexOf(ownName)];
+/** @type {ServicePlace[]} */
+const services = JSON.parse(process.env["ADRIFT_SERVICES"] ?? "[]");
 const loopback = { v4: "127.0.0.1", v6: "::1" };
 
 /** Linux's range. */
@@ -58,7 +60,7 @@ class Ports {
 
   /**
    * Finds the simulated place of a destination. A loopback port that this process never had belongs to another program on
-   * the real machine, such as a database. For that, and for all that is no node, the test must change to real time.
+   * the real machine, such as a database. For that, and for all that is no node or backing service, the test must change to real time.
    *
    * @param {string} given
    * @param {number} port
@@ -67,6 +69,10 @@ class Ports {
   route(given, port) {
     const address = { "0.0.0.0": loopback.v4, "::": loopback.v6 }[given] ?? withoutMapping(given);
     if (nodeAddresses.includes(address) || (isLoopback(address) && this.#own.has(port))) return { address, port };
+    const service = services.find((each) =>
+      isLoopback(address) ? each.isOnLoopback && each.port === port : each.address === address,
+    );
+    if (service !== undefined) return { address: service.address, port };
     requestRealNetwork(`outside the test (${given}, port ${port})`);
     return null;
   }
@@ -127,6 +133,7 @@ module.exports = {
   nodes,
   ownAddress,
   ownName,
+  services,
   socketAddress,
   sourceFor,
 };

@@ -1,5 +1,5 @@
 "use strict";
-/** Name lookups. Only the nodes and `localhost` have names in the simulated network; any other changes the test to real time. */
+/** Name lookups. Only the nodes, their backing services and `localhost` have names in the simulated network; any other changes the test to real time. */
 
 /** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
@@ -8,7 +8,7 @@ const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { intercept, nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
-const { isLoopback, loopback, nodeAddresses, nodes, ownAddress, ownName } = require("./machine.cjs");
+const { isLoopback, loopback, nodeAddresses, nodes, ownAddress, ownName, services } = require("./machine.cjs");
 
 const ttlSeconds = 60;
 
@@ -51,7 +51,7 @@ function replaceHost() {
 /** @type {(name: string) => string | undefined} URLs have their host names in lower case. */
 function addressOf(name) {
   const index = nodes.includes(name) ? nodes.indexOf(name) : nodes.findIndex((node) => node.toLowerCase() === name);
-  return nodeAddresses[index];
+  return nodeAddresses[index] ?? services.find((service) => service.name === name.toLowerCase())?.address;
 }
 
 /** @type {(request: Request, ...results: unknown[]) => number} */

@@ -1,0 +1,53 @@
+/** Where the nodes find the built-in backing services in the simulated network. */
+
+import type { ServicePlace } from "../../../device/program/protocol/sockets.ts";
+import { type BuiltInService, builtInServices } from "../../experiment/programs/backing.ts";
+
+/** One address of a service. */
+export type ServiceHost = ServicePlace & {
+  readonly service: BuiltInService;
+  /** The index of its board; `null` if it leads to any board that runs, as the address of a hosted service does. */
+  readonly board: number | null;
+};
+
+/** How many boards provide the services. */
+export const serviceBoardCount = 3;
+
+/** For each service: its usual port, its variable, and whether its clients know each server. */
+export const serviceFacts = {
+  redis: { port: 6379, variable: "REDIS_URL", listsServers: false },
+  zookeeper: { port: 2181, variable: "ZOOKEEPER_SERVERS", listsServers: true },
+  kafka: { port: 9092, variable: "KAFKA_BROKERS", listsServers: true },
+} as const;
+
+/** `redis`, `kafka`, `kafka-1` and so on. A name without a number also answers at its port of `localhost`. */
+export function serviceHostsOf(services: readonly BuiltInService[]): readonly ServiceHost[] {
+  return services.flatMap((service) => {
+    const { port, listsServers } = serviceFacts[service];
+    const boards = Array.from({ length: listsServers ? serviceBoardCount : 0 }, (_, board) => board);
+    return [null, ...boards].map((board) => ({
+      service,
+      board,
+      name: board === null ? service : `${service}-${board + 1}`,
+      address: `10.81.${builtInServices.indexOf(service)}.${board === null ? 100 : board + 1}`,
+      port,
+      isOnLoopback: board === null,
+    }));
+  });
+}
+
+/** The variables from which programs, and the preload, learn these addresses. */
+export function serviceVariables(services: readonly BuiltInService[]): Readonly<Record<string, string>> {
+  if (services.length === 0) return {};
+  const hosts = serviceHostsOf(services);
+  const addressesOf = (service: BuiltInService): string => {
+    const { port, listsServers } = serviceFacts[service];
+    if (!listsServers) return `${service}://${service}:${port}`;
+    const servers = hosts.filter((host) => host.service === service && host.board !== null);
+    return servers.map(({ name }) => `${name}:${port}`).join();
+  };
+  return {
+    ...Object.fromEntries(services.map((service) => [serviceFacts[service].variable, addressesOf(service)])),
+    ADRIFT_SERVICES: JSON.stringify(hosts),
+  };
+}

@@ -1,0 +1,61 @@
+/** Joins the simulated backing services to a run: their ports, their failovers, and what they mean for the verdict. */
+
+import type { Random } from "../../../device/random.ts";
+import type { EventQueue } from "../../../sim/kernel/queue.ts";
+import { listed } from "../../base/words.ts";
+import { serviceHostsOf } from "../programs/service-hosts.ts";
+import type { BackingLinks } from "../world/backing/links.ts";
+import { ServicePorts } from "../world/backing/service-ports.ts";
+import type { BackingServices } from "../world/backing/services.ts";
+import type { DirectedSettings } from "./director.ts";
+
+/** The parts of a run that its services use. */
+export type ServiceParts = { readonly queue: EventQueue; readonly links: BackingLinks; readonly random: Random };
+
+/** The services of one run. */
+export class RunServices {
+  readonly ports: ServicePorts;
+  /** The names by which the run's events call them. */
+  readonly machines: readonly string[];
+  readonly links: BackingLinks;
+  readonly #services: BackingServices;
+  #isFailingOver = false;
+
+  /** `null` unless the run has simulated services. */
+  static start({ backing, startServices, seed }: DirectedSettings, parts: ServiceParts): RunServices | null {
+    if (backing === undefined || startServices === undefined) return null;
+    const services = startServices(parts.queue, seed);
+    const ports = new ServicePorts({ ...parts, services, hosts: serviceHostsOf(backing.builtIn) });
+    return new RunServices(services, ports, backing.builtIn, parts.links);
+  }
+
+  private constructor(
+    services: BackingServices,
+    ports: ServicePorts,
+    machines: readonly string[],
+    links: BackingLinks,
+  ) {
+    this.#services = services;
+    this.ports = ports;
+    this.machines = machines;
+    this.links = links;
+  }
+
+  /** Call it after each action of a fault. */
+  followFaults(): void {
+    if (this.#isFailingOver === this.links.isFailingOver) return;
+    this.#isFailingOver = this.links.isFailingOver;
+    this.#services.setFailover(this.#isFailingOver);
+  }
+
+  /** Why the run can have no verdict; `null` if the services have behaved as their originals do. */
+  get doubt(): string | null {
+    const { lacks, failure } = this.#services;
+    if (failure !== null) return `${failure} That is a bug in Adrift's services, and says nothing about your program.`;
+    if (lacks.length === 0) return null;
+    return (
+      `The program uses ${listed(lacks)}, which the services of --with lack. Test it with a server of your own and --outside ` +
+      "(docs/reference/backing-services.md)."
+    );
+  }
+}

@@ -1,0 +1,30 @@
+/** What a run needs of the simulated boards that provide its backing services. The page loads runs too, but never those boards. */
+
+import type { Place } from "../../../../device/program/protocol/sockets.ts";
+import type { EventQueue } from "../../../../sim/kernel/queue.ts";
+import type { ServiceHost } from "../../programs/service-hosts.ts";
+
+/** Starts empty services for one run. They accept connections at once, and act only in events of this queue. */
+export type StartServices = (queue: EventQueue, seed: number) => BackingServices;
+
+/** The services of one run. */
+export type BackingServices = {
+  /** `null` if the connection is refused, since its board is down. */
+  connect(host: ServiceHost, client: ServiceClient): ServiceConnection | null;
+  /** Crashes the board that leads, or starts it again. */
+  setFailover(isOn: boolean): void;
+  /** What clients have asked for that the original has and these boards lack, such as `the Redis command XADD`. */
+  readonly lacks: readonly string[];
+  /** A sentence, if the boards have broken one of their own guarantees. */
+  readonly failure: string | null;
+};
+
+/** The client's end of a connection. Neither function is called within a call of `connect` or of the connection. */
+export type ServiceClient = Place & {
+  received(bytes: Uint8Array): void;
+  /** The service has closed the connection, or its board has crashed. */
+  closed(): void;
+};
+
+/** The service's end. After `close`, the client gets no more calls. */
+export type ServiceConnection = { write(bytes: Uint8Array): void; close(): void };
