@@ -31,6 +31,8 @@ export type PortSettings = {
 export type ServiceGateway = {
   /** The name of its protocol, which is part of its client name in the cluster. */
   readonly protocol: string;
+  /** Where its clients reach each board. Default: at the board's name. */
+  readonly addresses?: Required<Peer>["boards"];
   /** Called whenever a board's process starts. */
   create(host: StoringHost): Gateway;
   /** Stands for the HTTP server. Must call `done` once, in a later event. */
@@ -55,7 +57,7 @@ export class BoardPorts implements Ports {
     const driven = ports.map((settings) => {
       const host = hostOf(board, settings, (id, furtherBytes) => port.isCongested(id, furtherBytes));
       const gateway = settings.gateway.create(host);
-      const port: SimPort = new SimPort(board, gateway, queue, addresses);
+      const port: SimPort = new SimPort(board, gateway, queue, settings.gateway.addresses ?? addresses);
       this.#byService.set(settings.service, port);
       return { name: host.name, protocol: settings.gateway.protocol, gateway, port };
     });

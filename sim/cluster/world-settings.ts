@@ -29,7 +29,7 @@ export type WorldSettings = {
   readonly disk?: DiskTiming;
   readonly workload: Workload;
   /** The services that this world may need, usually `simServices`. Default: none, so a bundle can leave them out. */
-  readonly services?: readonly SimService<string, unknown, unknown, ServiceEvent>[];
+  readonly services?: readonly Omit<SimService<string, unknown, unknown, ServiceEvent>, "mutants" | "draw">[];
   /** The services whose gateways the boards run. Default: boards have no such ports. */
   readonly serviceSettings?: ServiceSettings;
   /** The maximum number of pending operations of each client. Default: 1. */

@@ -120,9 +120,7 @@ class Shop {
       seed,
       replica: { ...defaultReplicaOptions, raft: { ...defaultReplicaOptions.raft, ...raftTimersOf(bench.timing) } },
       workload: { ...defaultWorkload, clients: 0 },
-      services: [
-        { name: "cache", tcp, rules: null, mutants: [], draw: () => ({ settings: null, timeoutUs: 0 }), start },
-      ],
+      services: [{ name: "cache", tcp, rules: null, start }],
     });
     this.#world.powerOn();
   }

@@ -110,9 +110,7 @@ class LogBench {
       seed: 1,
       replica: { ...defaultReplicaOptions, raft: { ...defaultReplicaOptions.raft, ...raftTimersOf(bench.timing) } },
       workload: { ...defaultWorkload, clients: 0 },
-      services: [
-        { name: "event-log", tcp, rules: null, mutants: [], draw: () => ({ settings: null, timeoutUs: 0 }), start },
-      ],
+      services: [{ name: "event-log", tcp, rules: null, start }],
     });
     this.#world.powerOn();
     this.#createTopic();

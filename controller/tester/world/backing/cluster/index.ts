@@ -2,8 +2,26 @@
 
 import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
 import type { StartServices } from "../services.ts";
+import { Cluster } from "./cluster.ts";
+import type { Offer } from "./offer.ts";
+
+/** Each gateway has many modules, so a test loads only those that it needs. */
+const loaders: { readonly [Service in BuiltInService]: () => Promise<{ loadOffer(): Offer | Promise<Offer> }> } = {
+  redis: () => import("./redis.ts"),
+  zookeeper: () => import("./zookeeper.ts"),
+  kafka: () => import("./kafka.ts"),
+};
+
+const loaded = new Map<BuiltInService, Promise<Offer>>();
 
 /** Loads what these services need. */
-export function loadServices(services: readonly BuiltInService[]): Promise<StartServices> {
-  return Promise.reject(new Error(`Not built yet: ${services}`));
+export async function loadServices(services: readonly BuiltInService[]): Promise<StartServices> {
+  const offers = await Promise.all(services.map(offerOf));
+  return (queue, seed) => new Cluster(offers, queue, seed);
+}
+
+function offerOf(service: BuiltInService): Promise<Offer> {
+  const offer = loaded.get(service) ?? loaders[service]().then(({ loadOffer }) => loadOffer());
+  loaded.set(service, offer);
+  return offer;
 }

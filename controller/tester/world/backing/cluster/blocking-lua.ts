@@ -1,0 +1,67 @@
+/** Lua for simulated boards: the thread of a real board, for which the simulation waits. So a script takes no virtual time. */
+
+import { basename, dirname } from "node:path";
+import { Threads } from "../../../../../device/board/gateways/threads.ts";
+import type { Thread } from "../../../../../device/gateway/gateway.ts";
+import { isList, type Json, objectOr } from "../../../../../device/json.ts";
+
+/** In real time. A real board allows 2 s, but a busy machine must not end a script that it would have let finish. */
+const scriptMsMax = 5_000;
+const startMsMax = 60_000;
+
+/** One thread for all boards and runs, since a script runs to its end at once, and leaves nothing behind. */
+export class BlockingLua {
+  readonly #threads: Threads;
+  readonly #program: string;
+  /** `null` until the first script, and after one that has not ended regularly. */
+  #thread: Thread | null = null;
+  /** When the running script has taken too long; `null` between scripts. */
+  #deadlineMs: number | null = null;
+
+  /** @param file The path of `lua.mjs`. */
+  constructor(file: string) {
+    this.#threads = new Threads(dirname(file), null);
+    this.#program = basename(file, ".mjs");
+  }
+
+  /** The thread as one gateway sees it. It never sends `ready`, and `receive` always has a message. */
+  open(onLack: (lack: string) => void): Thread {
+    return {
+      send: (message) => {
+        this.#thread ??= this.#start();
+        this.#deadlineMs ??= performance.now() + scriptMsMax;
+        this.#thread.send(message);
+      },
+      receive: () => {
+        const message = this.#thread === null ? undefined : receiveUntil(this.#thread, this.#deadlineMs ?? 0);
+        if (message === undefined) {
+          onLack(`a Lua script that runs for more than ${scriptMsMax / 1_000} s`);
+          return { kind: "failed", reason: "the script does not end" };
+        }
+        if (!isList(message) && objectOr(message)["kind"] === "done") this.#deadlineMs = null;
+        return message;
+      },
+      stop: () => {
+        if (this.#deadlineMs === null) return;
+        this.#thread?.stop();
+        this.#thread = null;
+        this.#deadlineMs = null;
+      },
+    };
+  }
+
+  #start(): Thread {
+    const thread = this.#threads.start(this.#program);
+    const { kind, reason = "it does not answer" } = objectOr(receiveUntil(thread, performance.now() + startMsMax));
+    if (kind !== "ready") throw new Error(`Lua cannot be started: ${reason}`);
+    return thread;
+  }
+}
+
+function receiveUntil(thread: Thread, deadlineMs: number): Json | undefined {
+  while (performance.now() < deadlineMs) {
+    const message = thread.receive();
+    if (message !== undefined) return message;
+  }
+  return undefined;
+}

@@ -1,0 +1,109 @@
+/** The services of one run: simulated boards that follow the run's clock, and the connections to them. */
+
+import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
+import { type EventQueue, noTicket } from "../../../../../sim/kernel/queue.ts";
+import type { ServiceHost } from "../../../programs/service-hosts.ts";
+import type { BackingServices, ServiceClient, ServiceConnection } from "../services.ts";
+import { Boards } from "./boards.ts";
+import type { Offer } from "./offer.ts";
+
+/** How far the boards may run ahead in one event of the run. */
+const aheadUsMax = 500_000;
+
+/** The boards have a queue of their own, so that their many events neither count as the run's nor wake its driver. */
+export class Cluster implements BackingServices {
+  readonly lacks: string[] = [];
+  readonly #offers: readonly Offer[];
+  readonly #boards: Boards;
+  readonly #queue: EventQueue;
+  /** Each ends one open connection, if it leads to the given board. */
+  readonly #onCrash = new Set<(board: SimBoard) => void>();
+  /** The board that a failover has crashed, until that ends. */
+  #crashed: SimBoard | null = null;
+  /** The run's event in which the boards continue. */
+  #wake = noTicket;
+
+  constructor(offers: readonly Offer[], queue: EventQueue, seed: number) {
+    this.#offers = offers;
+    this.#queue = queue;
+    this.#boards = new Boards(offers, seed, (lack) => {
+      if (!this.lacks.includes(lack)) this.lacks.push(lack);
+    });
+    this.#scheduleWake();
+  }
+
+  get failure(): string | null {
+    const { violation } = this.#boards.world;
+    return violation && `The services have broken their rule "${violation.invariant}": ${violation.detail}.`;
+  }
+
+  connect(host: ServiceHost, client: ServiceClient): ServiceConnection | null {
+    const board = this.#act(() => this.#boardAt(host));
+    if (board?.state !== "running") return null;
+    const onCrash = (crashed: SimBoard): void => {
+      // A stream learns of a crash only once it has carried bytes.
+      if (crashed === board) stream.reply(null);
+    };
+    const pass = (event: () => void): void => {
+      this.#queue.at(this.#boards.world.nowUs - this.#boards.beginUs, () => this.#onCrash.has(onCrash) && event());
+    };
+    const stream = this.#boards.connect(host.service, board, {
+      received: (bytes) => pass(() => client.received(bytes)),
+      closed: () => pass(() => this.#onCrash.delete(onCrash) && client.closed()),
+    });
+    this.#onCrash.add(onCrash);
+    return {
+      write: (bytes) => this.#act(() => stream.write(bytes)),
+      close: () => this.#onCrash.delete(onCrash) && this.#act(() => stream.end()),
+    };
+  }
+
+  setFailover(isOn: boolean): void {
+    const { world } = this.#boards;
+    this.#act(() => {
+      if (this.#crashed !== null) world.start(this.#crashed.name);
+      const leaders = [...this.#offers.map((offer) => this.#leaderOf(offer)), world.leader, ...world.boards];
+      const board = isOn ? leaders.find((leader) => leader?.state === "running") : null;
+      this.#crashed = board ?? null;
+      if (!board) return;
+      world.crash(board.name);
+      for (const onCrash of this.#onCrash) onCrash(board);
+    });
+  }
+
+  /** Like a hosted service, one with a leader refuses connections until the next one has taken over. */
+  #boardAt({ service, board }: ServiceHost): SimBoard | undefined {
+    const { boards } = this.#boards.world;
+    if (board !== null) return boards[board];
+    const offer = this.#offers.find((each) => each.service === service);
+    return offer?.leaderSeenBy ? this.#leaderOf(offer) : boards.find(({ state }) => state === "running");
+  }
+
+  /** The board that regards itself as the leader of a service. */
+  #leaderOf({ leaderSeenBy }: Offer): SimBoard | undefined {
+    return this.#boards.world.boards.find((board) => leaderSeenBy?.(board) === board.name);
+  }
+
+  /** Brings the boards to the run's time for an input. */
+  #act<Result>(input: () => Result): Result {
+    const { world, beginUs } = this.#boards;
+    world.runUntil(beginUs + this.#queue.nowUs);
+    const result = input();
+    this.#scheduleWake();
+    return result;
+  }
+
+  #scheduleWake(): void {
+    const { world, beginUs } = this.#boards;
+    this.#queue.cancel(this.#wake);
+    if (!world.isStopped) this.#wake = this.#queue.schedule(world.queue.nextUs - beginUs, this.#advance, 0, 0);
+  }
+
+  /** No input can come before the run's next event, which may be an output of the boards. So they run ahead until then. */
+  readonly #advance = (): void => {
+    const { world, beginUs } = this.#boards;
+    const limitUs = this.#queue.nowUs + aheadUsMax;
+    while (!world.isStopped && world.queue.stepUntil(beginUs + Math.min(this.#queue.nextUs, limitUs)));
+    this.#scheduleWake();
+  };
+}

@@ -1,0 +1,24 @@
+/** What the simulated cluster needs to know of each service. */
+
+import type { Gateway, StoringHost } from "../../../../../device/gateway/gateway.ts";
+import type { Machine } from "../../../../../device/machine/machine.ts";
+import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
+import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
+
+/** One service on the boards. It keeps no state of a run. */
+export type Offer = {
+  readonly service: BuiltInService;
+  /** Each creates one of its replicated machines. Every board has the tree anyway. */
+  readonly machines: readonly (() => Machine)[];
+  /** @param onLack Takes what a client has asked for that only the original has. */
+  createGateway(host: StoringHost, onLack: (lack: string) => void): Gateway;
+  /** A service that waits for its first client gets this request, and has started when `hasStarted` holds on all boards. */
+  readonly start?: { readonly request: Uint8Array; hasStarted(board: SimBoard): boolean };
+  /** If one board serves all clients: its name, by the state of `board`. */
+  leaderSeenBy?(board: SimBoard): string | undefined;
+};
+
+/** A replicated machine of a board; `undefined` while the board is down or starting. */
+export function machineOf(board: SimBoard, name: string): Machine | undefined {
+  return board.replica?.machines?.machines.get(name);
+}

@@ -1,0 +1,43 @@
+/** Redis on the simulated boards. */
+
+import { createHash } from "node:crypto";
+import { candidatesIn } from "../../../../../device/gateway/redis/leader/election.ts";
+import { redis } from "../../../../../device/gateway/redis/protocol.ts";
+import type { CacheSettings } from "../../../../../device/gateway/redis/settings.ts";
+import { CacheMachine } from "../../../../../device/machine/cache/index.ts";
+import { Tree } from "../../../../../device/machine/tree/index.ts";
+import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
+import { findPrograms } from "../../../../bench/local/programs.ts";
+import { serviceBoardCount } from "../../../programs/service-hosts.ts";
+import { BlockingLua } from "./blocking-lua.ts";
+import { machineOf, type Offer } from "./offer.ts";
+
+/** No acknowledged write is lost, and no key is evicted. */
+const settings: CacheSettings = {
+  ...redis.defaults,
+  mode: "majority",
+  eviction: "noeviction",
+  maxmemoryMegabytes: 512,
+};
+
+/** The boards trust their clocks, so keys also age during a failover. */
+export async function loadOffer(): Promise<Offer> {
+  const lua = new BlockingLua((await findPrograms()).lua);
+  const sha1 = (bytes: Uint8Array): string => createHash("sha1").update(bytes).digest("hex");
+  return {
+    service: "redis",
+    machines: [() => new CacheMachine()],
+    createGateway: (host, onLack) =>
+      redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => lua.open(onLack) }, settings),
+    start: {
+      request: Buffer.from("PING\r\n"),
+      hasStarted: (board) => candidatesOf(board).length === serviceBoardCount,
+    },
+    leaderSeenBy: (board) => candidatesOf(board)[0]?.board,
+  };
+}
+
+function candidatesOf(board: SimBoard): ReturnType<typeof candidatesIn> {
+  const tree = machineOf(board, "tree");
+  return tree instanceof Tree ? candidatesIn(tree) : [];
+}
