@@ -11,6 +11,7 @@ import { listed } from "../../base/words.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
+import { isBackingMessage } from "../../experiment/programs/backing-messages.ts";
 import type { testDocument } from "../../tester/report/document.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
 import { bodyText, flightRemark } from "../../tester/verdict/body-text.ts";
@@ -202,7 +203,8 @@ function storyOf(
   const flights = verdict.story.toSorted((one, other) => Number(one.lost !== null) - Number(other.lost !== null));
   for (const flight of flights) {
     const { atUs, by, message, lost } = flight;
-    if (!nodes.includes(by) || !nodes.includes(message.dest)) continue;
+    const isOfService = isBackingMessage(message.body);
+    if (!isOfService && (!nodes.includes(by) || !nodes.includes(message.dest))) continue;
     const end = lost !== null ? `, which is lost: ${lossReasons[lost]}` : flightRemark(flight, ", ");
     const text = `${by} sends ${message.dest} “${bodyText(message.body, textLengthMax)}”${end}.`;
     sentences.push({ atUs, kind: "board", text });

@@ -1,51 +1,30 @@
-/** The log of each node up to the current step, whose own lines are marked. */
+/** A panel for each backing service, and one with the log of each node. */
 
-import { useLayoutEffect, useRef } from "preact/hooks";
 import { count, grouped } from "../../base/words.ts";
-import type { StepLine, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import type { Step, StepLine, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import { Journal } from "./journal.tsx";
 import type { StepsProps } from "./props.ts";
-import { ScrollPane } from "./scroll-pane.tsx";
-import { timeText } from "./words.ts";
+import { ServiceCommands } from "./service-commands.tsx";
 
 type LogsProps = Pick<StepsProps, "steps" | "at"> & { readonly walkthrough: Walkthrough };
 
-const linesMax = 200;
-
-export function NodeLogs({ walkthrough: { nodes, hasLogs }, steps, at }: LogsProps) {
-  if (!hasLogs) return <p class="no-logs">This run has no log lines with times. What a node prints appears here.</p>;
+export function NodeLogs({ walkthrough: { nodes, services, hasLogs }, steps, at }: LogsProps) {
+  if (!hasLogs && services.length === 0)
+    return <p class="no-logs">This run has no log lines with times. What a node prints appears here.</p>;
   return (
     <div class="node-logs">
-      {nodes.map((node) => (
-        <NodeLog key={node} node={node} steps={steps} at={at} />
+      {services.map((service) => (
+        <ServiceCommands key={service} service={service} steps={steps} at={at} />
       ))}
+      {hasLogs && nodes.map((node) => <NodeLog key={node} node={node} steps={steps} at={at} />)}
     </div>
   );
 }
 
 function NodeLog({ node, steps, at }: Pick<StepsProps, "steps" | "at"> & { readonly node: string }) {
-  const pane = useRef<HTMLElement>(null);
-  const lines = steps
-    .slice(0, at + 1)
-    .flatMap(({ log = [] }, index) => log.flatMap((line) => (line.node === node ? { line, isNew: index === at } : [])))
-    .slice(-linesMax);
-  useLayoutEffect(() => {
-    const toEnd = (): void => pane.current?.scrollTo(0, pane.current.scrollHeight);
-    toEnd();
-    void document.fonts.ready.then(toEnd);
-  }, [steps, at]);
-  return (
-    <div>
-      <h2>Log of {node}</h2>
-      <ScrollPane label={`Log of ${node}`} paneRef={pane}>
-        {lines.length === 0 && <i>nothing yet</i>}
-        {lines.map(({ line, isNew }) => (
-          <samp class={isNew ? "new" : ""}>
-            <i>{timeText(line.atUs)}</i> <LineText {...line} />
-          </samp>
-        ))}
-      </ScrollPane>
-    </div>
-  );
+  const entriesOf = ({ log = [] }: Step) =>
+    log.filter((line) => line.node === node).map((line) => ({ atUs: line.atUs, content: <LineText {...line} /> }));
+  return <Journal title={`Log of ${node}`} {...{ steps, at, entriesOf }} />;
 }
 
 export function LineText({ line, times, skipped }: StepLine) {

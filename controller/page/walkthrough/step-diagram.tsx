@@ -1,4 +1,4 @@
-/** The steps as a space-time diagram, with a row for each node and each client. Each step is equally wide, however long it took. */
+/** The steps as a space-time diagram, with a row for each service, node and client. Each step is equally wide, however long it took. */
 
 import { useMemo } from "preact/hooks";
 import { groupBy } from "../../../device/lists.ts";
@@ -10,7 +10,7 @@ import { arrivalOf, waitBefore } from "./words.ts";
 
 /** In the diagram's units. */
 const widths = { margin: 0.25, arrow: 0.45, reply: 0.35, wait: 0.5 };
-const tones = { client: 1, node: 5, fault: 7 };
+const tones = { client: 1, service: 3, node: 5, fault: 7 };
 /** With more rows, the diagram has only the steps within `reach` of the current one, and their rows. */
 const rowsMax = 10;
 const reach = 8;
@@ -18,10 +18,9 @@ const reach = 8;
 const edgeSlackUs = 1_000;
 
 export function StepDiagram({ walkthrough, steps, at, go }: StepsProps & { readonly walkthrough: Walkthrough }) {
-  const { nodes, periods } = walkthrough;
-  const hasRoom = useMemo(() => rowsOf(nodes, steps).length <= rowsMax, [steps]);
+  const hasRoom = useMemo(() => rowsOf(walkthrough, steps).length <= rowsMax, [steps]);
   const [first, last] = hasRoom ? [0, steps.length - 1] : [Math.max(0, at - reach), Math.min(steps.length - 1, at + 1)];
-  const { data, places } = useMemo(() => diagramOf(nodes, periods, steps, first, last), [steps, first, last]);
+  const { data, places } = useMemo(() => diagramOf(walkthrough, steps, first, last), [steps, first, last]);
   const endOf = (index: number): number => (places[index - first] ?? 0) + widthOf(steps[index]);
   const choose = (time: number): void => {
     const place = places.findLastIndex((start) => start - widths.margin <= time);
@@ -38,20 +37,26 @@ function widthOf(step: Step | undefined): number {
   return widths.arrow + (step?.reply === undefined ? 0 : widths.reply);
 }
 
-/** The nodes, and below them the clients and services by their names. */
-function rowsOf(nodes: readonly string[], steps: readonly Step[]): readonly string[] {
+/** The backing services, the nodes, and below them all others by their names. So no command crosses a request. */
+function rowsOf({ services, nodes }: Walkthrough, steps: readonly Step[]): readonly string[] {
   const names = steps.flatMap(({ from, to = from }) => [from, to]);
-  return [...new Set([...nodes, ...names.sort((one, other) => one.localeCompare(other, "en", { numeric: true }))])];
+  return [
+    ...new Set([
+      ...services,
+      ...nodes,
+      ...names.sort((one, other) => one.localeCompare(other, "en", { numeric: true })),
+    ]),
+  ];
 }
 
 /** `places` has the time in the diagram at which each step from `first` to `last` begins. */
 function diagramOf(
-  nodes: readonly string[],
-  periods: readonly Period[],
+  walkthrough: Walkthrough,
   steps: readonly Step[],
   first: number,
   last: number,
 ): { readonly data: DiagramData; readonly places: readonly number[] } {
+  const { services, periods } = walkthrough;
   const shown = steps.slice(first, last + 1);
   const places: number[] = [];
   const folds: Fold[] = [];
@@ -64,20 +69,25 @@ function diagramOf(
     next = place + widthOf(step) + widths.margin;
   }
   const placeOf = (at: number): number => places[at] ?? next;
-  const arrows = shown.flatMap((step, at) => arrowsOf(step, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow));
+  const arrows = shown.flatMap((step, at) =>
+    arrowsOf(step, services, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow),
+  );
   const marks = shown.flatMap((step, at) => marksOf(step, first + at + 1, placeOf(at)));
-  const bands = [...periods.flatMap((period) => bandOf(period, shown, places)), ...waitsOf(shown, places)];
-  return { data: { rows: rowsOf(nodes, shown), arrows, marks, bands, folds }, places };
+  const bars = services.map((row): Band => ({ row, start: 0, end: null, look: "bar", tone: tones.service }));
+  const bands = [...bars, ...periods.flatMap((period) => bandOf(period, shown, places)), ...waitsOf(shown, places)];
+  return { data: { rows: rowsOf(walkthrough, shown), arrows, marks, bands, folds }, places };
 }
 
-function arrowsOf({ kind, from, to, label, loss, role, reply }: Step, start: number, end: number): readonly Arrow[] {
+function arrowsOf(step: Step, services: readonly string[], start: number, end: number): readonly Arrow[] {
+  const { kind, from, to, label, loss, role, reply } = step;
   if (to === undefined) return [];
+  const tone = services.includes(from) || services.includes(to) ? tones.service : tones.node;
   const arrow: Arrow = {
     from,
     to,
     start,
     end,
-    tone: kind === "request" || kind === "response" ? tones.client : tones.node,
+    tone: kind === "request" || kind === "response" ? tones.client : tone,
     emphasis: role === undefined ? "plain" : "strong",
     isLost: loss !== undefined,
     isReply: kind === "response" || kind === "reply",

@@ -1,6 +1,5 @@
 /** Renders the result of a run as a single HTML page. */
 
-import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
 import { grouped, seconds } from "../../base/words.ts";
 import { type Markup, markup, trusted } from "../../experiment/report/markup.ts";
@@ -17,8 +16,9 @@ import {
 } from "../../experiment/report/report-html.ts";
 import { isClient } from "../clients/clients.ts";
 import { sizeText } from "../shrink/variant.ts";
-import { bodyText, flightRemark } from "../verdict/body-text.ts";
+import { bodyText, flightRemark, repeatsText } from "../verdict/body-text.ts";
 import { lossReasons } from "../verdict/judge.ts";
+import type { ShownFlight } from "../verdict/service-exchanges.ts";
 import type { DiskStop } from "../world/disk/node-directory.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
@@ -137,12 +137,12 @@ function diagram({ result, judged: { story } }: ReportedRun): Markup {
   );
   const arrows = story.map((flight, at) => arrow(flight, headHeight + at * rowHeight + rowHeight / 2, x, right));
   return markup`<svg width="${right + textWidth}" height="${height}" font-size="13" fill="currentColor" role="img" aria-label="Messages in the order of time">
-<defs><marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" orient="auto"><path d="M0 0L8 4L0 8Z" fill="context-stroke"/></marker></defs>
+<defs><marker id="head" viewBox="0 0 8 8" refX="8" refY="4" markerWidth="8" markerHeight="8" orient="auto-start-reverse"><path d="M0 0L8 4L0 8Z" fill="context-stroke"/></marker></defs>
 ${lanes}${arrows}</svg>`;
 }
 
-function arrow(flight: Flight, y: number, x: (name: string) => number, right: number): Markup {
-  const { by, message, lost, atUs } = flight;
+function arrow(flight: ShownFlight, y: number, x: (name: string) => number, right: number): Markup {
+  const { by, message, lost, atUs, isJoined } = flight;
   const [from, to] = [x(by), x(message.dest)];
   const end = lost === null ? to : (from + to) / 2;
   const colour = lost === null ? "currentColor" : "#d33";
@@ -152,9 +152,9 @@ function arrow(flight: Flight, y: number, x: (name: string) => number, right: nu
       : markup`<text x="${end}" y="${y + 5}" text-anchor="middle" fill="#d33" font-size="18">✕</text>`;
   const why = lost !== null ? `, lost: ${lossReasons[lost]}` : flightRemark(flight, ", ");
   return markup`<text x="0" y="${y + 4}" opacity="0.7">${seconds(atUs)}</text>
-<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colour}" stroke-width="1.5" marker-end="${lost === null ? "url(#head)" : ""}"/>
-<circle cx="${from}" cy="${y}" r="3" fill="${colour}"/>${cross}
-<text x="${right + 10}" y="${y + 4}">${bodyText(message.body, 60)}${why}</text>`;
+<line x1="${from}" x2="${end}" y1="${y}" y2="${y}" stroke="${colour}" stroke-width="1.5" marker-start="${isJoined === true ? "url(#head)" : ""}" marker-end="${lost === null ? "url(#head)" : ""}"/>
+<circle cx="${isJoined === true ? to : from}" cy="${y}" r="3" fill="${colour}"/>${cross}
+<text x="${right + 10}" y="${y + 4}">${bodyText(message.body, 60)}${why}${repeatsText(flight, ", ")}</text>`;
 }
 
 /** Clients first, then nodes, then services. */

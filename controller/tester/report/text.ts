@@ -1,7 +1,6 @@
 /** Renders the result of a run for a terminal. */
 
 import { printable, printableLines } from "../../../device/printable.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Paint } from "../../base/paint.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
 import { count, grouped, seconds } from "../../base/words.ts";
@@ -9,8 +8,9 @@ import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { sizeText } from "../shrink/variant.ts";
-import { bodyText, flightRemark } from "../verdict/body-text.ts";
+import { bodyText, flightRemark, repeatsText } from "../verdict/body-text.ts";
 import { lossReasons } from "../verdict/judge.ts";
+import type { ShownFlight } from "../verdict/service-exchanges.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
@@ -113,6 +113,7 @@ function costLines(figures: Figures, { hasNetwork }: RecordedRun): readonly stri
 }
 
 const faultLinesMax = 10;
+const routeWidthMin = 12;
 
 /** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
 function storyLines({ result, judged, shrunk }: ReportedRun, columns: number, paint: Paint): readonly string[] {
@@ -122,8 +123,9 @@ function storyLines({ result, judged, shrunk }: ReportedRun, columns: number, pa
     .filter(({ atUs }) => atUs >= first && atUs <= last)
     .map(({ atUs, kind, text }) => ({ atUs, text: paint(kind === "fault" ? "red" : "green", printable(text)) }));
   const [next] = faults.splice(faultLinesMax);
+  const width = Math.max(routeWidthMin, ...story.map((flight) => routeOf(flight).length + 2));
   const events = [
-    ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, columns - 14, paint) })),
+    ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, width, columns - 16 - width, paint) })),
     ...faults,
     ...(next === undefined
       ? []
@@ -136,11 +138,14 @@ function timeOf(atUs: number, paint: Paint): string {
   return paint("dim", seconds(atUs).padStart(10));
 }
 
-function messageLine(flight: Flight, columns: number, paint: Paint): string {
-  const { by, message, lost } = flight;
-  const { dest, body } = message;
-  const route = printable(`${by} ${lost === null ? "→" : "✂"} ${dest}`).padEnd(12);
+function messageLine(flight: ShownFlight, routeWidth: number, textWidth: number, paint: Paint): string {
+  const { message, lost } = flight;
   const loss = lost !== null ? `  lost: ${lossReasons[lost]}` : flightRemark(flight, "  ");
-  const text = `${route}${bodyText(body, Math.max(20, columns - 14 - loss.length))}${loss}`;
+  const remarks = loss + repeatsText(flight, "  ");
+  const text = `${routeOf(flight).padEnd(routeWidth)}${bodyText(message.body, Math.max(20, textWidth - remarks.length))}${remarks}`;
   return loss === "" ? text : paint("red", text);
+}
+
+function routeOf({ by, message: { dest }, lost, isJoined }: ShownFlight): string {
+  return printable(isJoined === true ? `${dest} ⇄ ${by}` : `${by} ${lost === null ? "→" : "✂"} ${dest}`);
 }

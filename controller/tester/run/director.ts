@@ -8,6 +8,7 @@ import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { StartServices } from "../world/backing/services.ts";
+import type { ServiceReaders } from "../world/sockets/conversation.ts";
 import type { Traffic } from "../world/traffic.ts";
 
 /** The parts of a run that its director uses. `load` only keeps the calls. */
@@ -37,4 +38,5 @@ export type Director = {
 export type DirectedSettings = RunSettings & {
   readonly createDirector?: (settings: RunSettings, parts: DirectorParts) => Director;
   readonly startServices?: StartServices | undefined;
+  readonly createServiceReaders?: () => ServiceReaders;
 };

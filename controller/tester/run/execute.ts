@@ -74,6 +74,7 @@ export async function executeRun(
   const ledgers = new TimestampLedgers(tools.cleanup);
   const log = new TimedLog();
   const startServices = await servicesFor(settings);
+  const readers = startServices && (await import("../world/sockets/services/service-readers.ts"));
   const record = (guard: Guard | null) => {
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
@@ -82,7 +83,12 @@ export async function executeRun(
     if (program.kind === "module" && program.output !== undefined)
       program.output.target = { logFolder: tools.logFolder, onErrorLine };
     const driver: RunDriver = new RunDriver(
-      { ...settings, startServices, lacksWallClock: program.kind === "command" && !program.command.hasWallClock },
+      {
+        ...settings,
+        ...readers,
+        startServices,
+        lacksWallClock: program.kind === "command" && !program.command.hasWallClock,
+      },
       startHostOf(program, settings, data, ledgers, { ...tools, onErrorLine }),
       tools.watcher,
       guard,

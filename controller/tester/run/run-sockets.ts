@@ -14,6 +14,7 @@ import { excerpt } from "../programs/process/line-break.ts";
 import { isSocketCall } from "../world/sockets/socket-calls.ts";
 import { SocketNetwork } from "../world/sockets/socket-network.ts";
 import type { Traffic } from "../world/traffic.ts";
+import type { DirectedSettings } from "./director.ts";
 import type { RunServices } from "./run-services.ts";
 
 /** The parts of a run that its sockets use. */
@@ -44,7 +45,7 @@ export class RunSockets {
   /** By node, the TCP ports on which it has listened. */
   readonly #ports = new Map<string, Set<number>>();
 
-  constructor(settings: RunSettings, parts: SocketParts) {
+  constructor(settings: DirectedSettings, parts: SocketParts) {
     const { bench, latency } = settings;
     const { services } = parts;
     this.#hasServers = hasServers(settings);
@@ -54,6 +55,7 @@ export class RunSockets {
       latency,
       backing: services ?? undefined,
       servicePorts: services?.ports,
+      serviceReaders: settings.createServiceReaders?.(),
       // A reply of a service is not the program's doing.
       onSent: (message) => services?.machines.includes(message.src) || parts.onSent(message),
       nodes: bench.boards.map(({ name }) => name),

@@ -4,13 +4,15 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { printable } from "../../../device/printable.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
-import { count } from "../../base/words.ts";
+import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.ts";
+import { type BackingMessage, isBackingMessage } from "../../experiment/programs/backing-messages.ts";
+import type { ShownFlight } from "./service-exchanges.ts";
 
 /** The content of a message without its ids, shortened: `broadcast message: 17`, or `POST /replicate → 200`. */
 export function bodyText(body: Body, lengthMax: number): string {
-  const text = printable(httpText(body) ?? fieldsText(body));
-  return text.length <= lengthMax ? text : `${text.slice(0, lengthMax - 1)}…`;
+  if (isBackingMessage(body)) return backingText(body, lengthMax);
+  return shortened(printable(httpText(body) ?? fieldsText(body)), lengthMax);
 }
 
 /** What else there is to say about a message that was not lost, after the separator; empty for most. */
@@ -19,11 +21,30 @@ export function flightRemark({ meant, isRetransmitted }: Flight, separator: stri
   return isRetransmitted === true ? `${separator}sent again by TCP` : "";
 }
 
+/** How often a message was repeated, after the separator; empty for most. */
+export function repeatsText({ repeats }: ShownFlight, separator: string): string {
+  return repeats === undefined ? "" : `${separator}${grouped(repeats.times)} times, until ${seconds(repeats.untilUs)}`;
+}
+
 /** `null` unless the message stands for an HTTP request or response. */
 export function httpText(body: Body): string | null {
   const status = isHttpResponse(body) ? ` → ${body.status}` : "";
   if (status === "" && !isHttpRequest(body)) return null;
   return `${body["method"]} ${body["path"]}${status}${contentText(body)}`;
+}
+
+/** Abbreviates UUIDs and other long tokens, as Git does with hashes. */
+export function withShortIds(text: string): string {
+  return text.replaceAll(/\b([\da-f]{8})[\da-f-]{20,}/gi, "$1…");
+}
+
+/** Where there is little room, the command and its reply share it. */
+function backingText({ command = "", reply = "" }: BackingMessage, lengthMax: number): string {
+  const isLong = `${command} → ${reply}`.length > lengthMax;
+  const [asked = "", got = ""] = [command, reply].map((text) => printable(isLong ? withShortIds(text) : text));
+  if (asked === "" || got === "") return shortened(asked + got, lengthMax);
+  const start = `${shortened(asked, Math.max(lengthMax >> 1, lengthMax - got.length - 3))} → `;
+  return shortened(start + got, lengthMax);
 }
 
 /** The body of an HTTP message, with the space before it. Only the size is recorded of one that is no text. */

@@ -24,6 +24,9 @@ import { judgeRoutes } from "./http-routes.ts";
 import { judgeWithLosses } from "./losses.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { judgeRecovery, withWait } from "./recovery.ts";
+import { type ShownFlight, servicesIn } from "./service-exchanges.ts";
+import { hintsOn } from "./service-hints.ts";
+import { serviceTrafficOf, subjectOf } from "./service-traffic.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
 
 /** The requirements that a run must meet. */
@@ -46,7 +49,7 @@ export type JudgedRun = {
   /** For a model file: how many requests had no answer at the end, although their node had stayed up. */
   readonly hangingRequests?: number | undefined;
   /** The messages that explain the first broken promise, in the order of time. */
-  readonly story: readonly Flight[];
+  readonly story: readonly ShownFlight[];
   /** What happened to the missing element in transit, if an element is missing. */
   readonly advice: string | null;
   /** The first property that a learner's Raft has broken. Its rule is the `advice`. */
@@ -204,11 +207,13 @@ function judgeAvailability(calls: readonly Call[], demanded: number, stalls: Mac
 const storyLinesMax = 24;
 
 /** Finds the messages of the calls that contradict each other, and those that carried the missing element. */
-function explain(
-  { calls, about }: Judged,
-  { events, nodes, hasNetwork }: RecordedRun,
-): Pick<JudgedRun, "story" | "advice"> {
+function explain(wrong: Judged, result: RecordedRun): Pick<JudgedRun, "story" | "advice"> {
+  const { about } = wrong;
+  const { events, nodes, hasNetwork } = result;
   const flights = events.filter((event) => event.kind === "message");
+  const services = servicesIn(flights);
+  const subject = services.length === 0 ? null : subjectOf(wrong, result);
+  const { calls } = subject ?? wrong;
   const shown = new Set<Flight>();
   const exchanges: Exchange[] = [];
   for (const { client, invokedAtUs, request } of calls) {
@@ -222,7 +227,15 @@ function explain(
       exchanges.push({ node: sent.message.dest, fromUs: invokedAtUs, toUs: answer?.atUs ?? invokedAtUs });
   }
   const ofSockets = flights.filter(isOfSocket);
-  for (const flight of trafficDuring(exchanges, ofSockets)) shown.add(flight);
+  const ofNodes = ofSockets.filter(
+    ({ message }) => !services.includes(message.src) && !services.includes(message.dest),
+  );
+  for (const flight of trafficDuring(exchanges, ofNodes)) shown.add(flight);
+  if (subject !== null) {
+    const commands = serviceTrafficOf(flights, subject, "brief");
+    for (const flight of commands.flatMap((each) => each.flights)) shown.add(flight);
+    return { story: inOrder(shown), advice: hintsOn(commands) };
+  }
   // The bytes on a socket may encode an element in any way.
   if (about === undefined || hasNetwork === true || ofSockets.length > 0)
     return { story: inOrder(shown), advice: null };

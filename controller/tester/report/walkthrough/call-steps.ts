@@ -13,7 +13,8 @@ import type { Step, StoredRecords } from "./model.ts";
 
 /** The most characters of a message in a step. */
 export const textLengthMax = 2_000;
-const labelLengthMax = 20;
+/** The most characters of a label in the diagram. */
+export const labelLengthMax = 20;
 
 const outcomeRemarks = { ok: [], fail: ["had no effect"], info: ["may have taken effect"] } as const;
 

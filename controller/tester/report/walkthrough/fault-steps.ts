@@ -6,7 +6,7 @@ import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { isOfSocket } from "../../verdict/socket-traffic.ts";
 import type { DiskStop } from "../../world/disk/node-directory.ts";
 import { diskLines } from "../disk-story.ts";
-import type { Period, Step, StoredRecords } from "./model.ts";
+import type { Period, Places, Step, StoredRecords } from "./model.ts";
 
 /** A stop at a file operation happens during a turn, and is recorded as a fault when that has ended. */
 const stopSlackUs = 1_000;
@@ -20,18 +20,24 @@ const socketRemarks: Readonly<Record<string, readonly string[]>> = {
   cut: stall,
   partition: stall,
   "one-way": stall,
+  disconnect: stall,
+  failover: ["another server takes over, and acknowledged writes stay"],
 };
 
 export function faultSteps(
   records: StoredRecords,
   faults: readonly NodeFault[],
-  nodes: readonly string[],
+  { nodes, services }: Places,
 ): readonly Step[] {
   const { diskStops = [], events } = records;
   const hasSockets = events.some((event) => event.kind === "message" && isOfSocket(event));
   return faults.flatMap((fault): Step[] => {
     const { kind, text, endText, fromUs, toUs } = fault;
-    const from = namesIn(text).find((name) => nodes.includes(name)) ?? nodes[0] ?? "";
+    const [from = ""] = [
+      ...namesIn(text).filter((name) => nodes.includes(name)),
+      ...(kind === "failover" ? services : []),
+      ...nodes,
+    ];
     const common = { from, remarks: [], role: "cause" } as const;
     const files = diskStops.filter((stop) => isStopOf(fault, stop)).flatMap(diskLines);
     const remarks = hasSockets ? (socketRemarks[kind] ?? []) : [];
@@ -71,6 +77,18 @@ export function periodsOf(events: readonly NodeEvent[], nodes: readonly string[]
   });
   const together = groupBy(cuts, ({ atUs, toUs }) => `${atUs} ${toUs}`);
   return [...stops, ...[...together.values()].flatMap((each) => cutPeriods(each, nodes))];
+}
+
+/** The events lack the faults of backing services, so their periods come from the sentences. */
+export function servicePeriodsOf(faults: readonly NodeFault[], { nodes, services }: Places): readonly Period[] {
+  return faults.flatMap(({ kind, text, fromUs, toUs }): Period[] => {
+    if (kind === "failover") return services.map((node) => ({ node, kind: "cut", label: kind, fromUs, toUs }));
+    const sentence = text.split(". ").find((each) => each.includes("backing services")) ?? "";
+    const label = kind === "reset" ? "resets" : `cut off from ${services.join(", ") || "services"}`;
+    return nodes.flatMap((node) =>
+      namesIn(sentence).includes(node) ? { node, kind: "cut", label, fromUs, toUs } : [],
+    );
+  });
 }
 
 type Cut = Extract<NodeEvent, { readonly kind: "cut" }> & { readonly toUs: number | null };

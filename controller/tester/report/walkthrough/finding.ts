@@ -17,17 +17,24 @@ import { isRuntimeFrame } from "./step-logs.ts";
 const requestLengthMax = 80;
 const silenceUs = 5_000_000;
 
-/** @param omitsMessages Whether the brief steps lack messages between nodes. */
-export function findingOf(records: StoredRecords, focus: Focus, brief: Choice, omitsMessages: boolean): Finding {
+/** @param omitsMessages Whether the brief steps lack messages of nodes. */
+export function findingOf(
+  records: StoredRecords,
+  focus: Focus,
+  brief: Choice,
+  services: readonly string[],
+  omitsMessages: boolean,
+): Finding {
   const { promises, verdict } = records;
   const deciding = promises.filter((promise) => promise.verdict === verdict);
   const words = wordsOf(records, focus, deciding);
+  const messages = services.length === 0 ? "some messages between nodes" : "some messages of nodes";
   return {
     ...words,
     remarks: [
       ...words.remarks,
-      ...circumstances(records, focus, brief),
-      ...omissions(records, focus, brief, omitsMessages),
+      ...circumstances(records, focus, brief, services),
+      ...omissions(records, focus, brief, omitsMessages ? [messages] : []),
     ],
     reasons: deciding.map(({ name, reason }) => `${name}: ${reason}`),
   };
@@ -89,7 +96,12 @@ function contrastOf(call: Call, { deadEnd, diagram = "" }: Judged): Contrast {
 }
 
 /** What the steps cannot show, since it is the absence of something. */
-function circumstances(records: StoredRecords, focus: Focus, brief: Choice): readonly string[] {
+function circumstances(
+  records: StoredRecords,
+  focus: Focus,
+  brief: Choice,
+  services: readonly string[],
+): readonly string[] {
   const { kind, endUs } = focus;
   const [call] = focus.wrong;
   const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs);
@@ -103,21 +115,27 @@ function circumstances(records: StoredRecords, focus: Focus, brief: Choice): rea
   const sentences = [
     kind === "answer" && call?.isFinal && waited && `This final read was repeated for ${waited}, and stayed wrong.`,
     kind !== "none" && faults.length === 0 && "There was no fault.",
-    silenceOf(records, focus),
+    // Nodes with a backing service need not talk to each other.
+    services.length === 0 ? silenceOf(records, focus) : records.advice,
     isRace && "Some requests overlap, and no order of them, one at a time, gives these answers.",
     records.time === "real" && isHttp && "In real time, the traffic between servers is not recorded.",
   ];
   return sentences.filter((sentence): sentence is string => Boolean(sentence));
 }
 
-function omissions(records: StoredRecords, { endUs }: Focus, brief: Choice, omitsMessages: boolean): readonly string[] {
+function omissions(
+  records: StoredRecords,
+  { endUs }: Focus,
+  brief: Choice,
+  others: readonly string[],
+): readonly string[] {
   const isOmitted = (call: Call): boolean => !call.isFinal && call.invokedAtUs <= endUs && !brief.calls.includes(call);
   const requests = records.calls.filter(isOmitted).length;
   const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs).length - brief.faults.length;
   const parts = [
     ...(requests > 0 ? [count(requests, "request")] : []),
     ...(faults > 0 ? [count(faults, "fault")] : []),
-    ...(omitsMessages ? ["some messages between nodes"] : []),
+    ...others,
   ];
   return parts.length === 0 ? [] : [`The steps omit ${listed(parts)}.`];
 }

@@ -4,21 +4,21 @@ import { countLeading, groupBy } from "../../../../device/lists.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
-import { grouped, seconds } from "../../../base/words.ts";
 import { type Call, keyOf } from "../../../check/workloads/calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import { isClient } from "../../clients/clients.ts";
 import { bodyOf } from "../../clients/unanswered.ts";
 import { spanOf } from "../../verdict/answers.ts";
-import { bodyText, flightRemark } from "../../verdict/body-text.ts";
+import { bodyText, flightRemark, repeatsText } from "../../verdict/body-text.ts";
 import { lossReasons } from "../../verdict/judge.ts";
+import { rareWordsOf, wordsOf } from "../../verdict/rare-words.ts";
+import type { ShownFlight } from "../../verdict/service-exchanges.ts";
 import { isOfSocket } from "../../verdict/socket-traffic.ts";
 import { answerText, labelOf, textLengthMax } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
 import { type Candidate, candidatesOf, exchangesOf, isReply } from "./exchanges.ts";
 import type { Focus } from "./focus.ts";
 import type { Step, StoredRecords } from "./model.ts";
-import { rareWordsOf, wordsOf } from "./rare-words.ts";
 
 /** Of a flood, only the end is searched. */
 const flightsMax = 60_000;
@@ -30,16 +30,18 @@ const rankPenaltyMax = 4;
 /** A node that answers first may still have to connect before it sends. */
 const afterwardsUs = 5_000;
 
-/** @param anchors The other steps. */
+/** @param anchors The steps of calls and faults. */
 export function messageSteps(
   records: StoredRecords,
   focus: Focus,
   choice: Choice,
   anchors: readonly Step[],
+  services: readonly string[],
 ): readonly Step[] {
   const untilUs = focus.kind === "answer" ? spanOf(focus.wrong).toUs : focus.endUs;
   const all = records.events.filter((event) => event.kind === "message").filter(({ atUs }) => atUs <= untilUs);
-  const flights = all.filter(({ by, message }) => !isClient(by) && !isClient(message.dest)).slice(-flightsMax);
+  const isNode = (name: string): boolean => !isClient(name) && !services.includes(name);
+  const flights = all.filter(({ by, message }) => isNode(by) && isNode(message.dest)).slice(-flightsMax);
   const timesUs = anchors.map(({ atUs }) => atUs).sort((one, other) => one - other);
   const scoreOf = scoring(records, focus, choice, all);
   const ranked = candidatesOf(exchangesOf(flights.filter((flight) => !choice.isBrief || !isTcpDetail(flight))), timesUs)
@@ -111,11 +113,11 @@ function isDuring(call: Call, atUs: number): boolean {
 }
 
 function stepsOf({ first, reply, times, lastUs }: Candidate, exchange: string): readonly (readonly [Flight, Step])[] {
-  const repeats = times === 1 ? [] : [`${grouped(times)} times, until ${seconds(lastUs)}`];
-  const request = [first, { ...stepOf(first, repeats), exchange }] as const;
+  const shown = times === 1 ? first : { ...first, repeats: { times, untilUs: lastUs } };
+  const request = [first, { ...stepOf(shown), exchange }] as const;
   if (reply === undefined) return [request];
   const text = answerText(first.message.body, reply.message.body);
-  return [request, [reply, { ...stepOf(reply, []), text, exchange }]];
+  return [request, [reply, { ...stepOf(reply), text, exchange }]];
 }
 
 /** Text on a socket is often JSON, which is hard to read with the escapes of a string. */
@@ -125,7 +127,7 @@ function textOf(flight: Flight): string {
   return printable(`${body.type}  ${body["data"].replaceAll(/\r?\n/g, "↵")}`);
 }
 
-function stepOf(flight: Flight, remarks: readonly string[]): Step {
+export function stepOf(flight: ShownFlight): Step {
   const { atUs, by, message, arrivedUs, lost } = flight;
   return {
     atUs,
@@ -134,7 +136,7 @@ function stepOf(flight: Flight, remarks: readonly string[]): Step {
     to: message.dest,
     text: textOf(flight),
     label: labelOf(message.body),
-    remarks: [flightRemark(flight, ""), ...remarks].filter(Boolean),
+    remarks: [flightRemark(flight, ""), repeatsText(flight, "")].filter(Boolean),
     ...(arrivedUs !== null && { arrivedUs }),
     ...(arrivedUs === null && { loss: lost === null ? "it is still on its way at the end" : lossReasons[lost] }),
   };

@@ -22,6 +22,7 @@ export type StoredRecords = {
   readonly faults: readonly NodeFault[];
   readonly seed: number;
   readonly time: "virtual" | "real";
+  readonly advice?: string | null;
   readonly diskStops?: readonly DiskStop[];
   readonly shrunkFrom?: RunSize | null;
 };
@@ -32,6 +33,8 @@ export type Walkthrough = {
   /** Such as `3 nodes`. */
   readonly facts: readonly string[];
   readonly nodes: readonly string[];
+  /** The backing services whose traffic is recorded. */
+  readonly services: readonly string[];
   readonly finding: Finding;
   readonly periods: readonly Period[];
   /** The steps that matter for the verdict. */
@@ -40,6 +43,9 @@ export type Walkthrough = {
   readonly detailed: readonly Step[];
   readonly hasLogs: boolean;
 };
+
+/** Where steps happen, besides at clients. */
+export type Places = Pick<Walkthrough, "nodes" | "services">;
 
 /** What the verdict rests on. */
 export type Finding = {
@@ -63,7 +69,7 @@ export type Side = { readonly title: string; readonly texts: readonly MarkedText
 /** A text in which the parts at odd places differ from the other side. */
 export type MarkedText = readonly string[];
 
-/** A time in which a node could not work as usual. */
+/** A time in which a node or a service could not work as usual. */
 export type Period = {
   readonly node: string;
   readonly kind: "down" | "paused" | "cut";

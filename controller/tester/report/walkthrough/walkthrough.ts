@@ -2,13 +2,15 @@
 
 import { count, listed } from "../../../base/words.ts";
 import { sizeText } from "../../shrink/variant.ts";
+import { servicesIn } from "../../verdict/service-exchanges.ts";
 import { callSteps } from "./call-steps.ts";
 import { type Choice, chooseBrief, chooseDetailed } from "./choice.ts";
-import { faultSteps, periodsOf } from "./fault-steps.ts";
+import { faultSteps, periodsOf, servicePeriodsOf } from "./fault-steps.ts";
 import { findingOf } from "./finding.ts";
 import { type Focus, focusOf } from "./focus.ts";
 import { messageSteps } from "./message-steps.ts";
-import type { Step, StoredRecords, Walkthrough } from "./model.ts";
+import type { Places, Step, StoredRecords, Walkthrough } from "./model.ts";
+import { serviceSteps } from "./service-steps.ts";
 import { linesAbout, withLogs } from "./step-logs.ts";
 
 const promptUs = 10_000;
@@ -16,33 +18,41 @@ const promptUs = 10_000;
 export function walkthroughOf(records: StoredRecords): Walkthrough {
   const { command, verdict, events, logLines, seed, time, shrunkFrom } = records;
   const nodes = [...new Set(events.flatMap((event) => (event.kind === "starts" ? event.node : [])))].sort(byName);
+  const services = servicesIn(events.filter((event) => event.kind === "message"));
+  const places = { nodes, services };
   const focus = focusOf(records);
   const choice = chooseBrief(records, focus);
-  const brief = stepsOf(records, nodes, focus, choice);
-  const detailed = stepsOf(records, nodes, focus, chooseDetailed(records, focus, choice));
+  const brief = stepsOf(records, places, focus, choice);
+  const detailed = stepsOf(records, places, focus, chooseDetailed(records, focus, choice));
   return {
     command,
     verdict,
     facts: [
       count(nodes.length, "node"),
+      ...services,
       `seed ${seed}`,
       `${time} time`,
       ...(shrunkFrom == null ? [] : [`shrunk from ${sizeText(shrunkFrom)}`]),
     ],
-    nodes,
-    finding: findingOf(records, focus, choice, countMessages(detailed) > countMessages(brief)),
-    periods: periodsOf(events, nodes),
+    ...places,
+    finding: findingOf(records, focus, choice, services, countMessages(detailed) > countMessages(brief)),
+    periods: [...periodsOf(events, nodes), ...servicePeriodsOf(records.faults, places)],
     brief,
     detailed,
     hasLogs: logLines.length > 0,
   };
 }
 
-function stepsOf(records: StoredRecords, nodes: readonly string[], focus: Focus, choice: Choice): readonly Step[] {
+function stepsOf(records: StoredRecords, places: Places, focus: Focus, choice: Choice): readonly Step[] {
+  const { nodes, services } = places;
   const text = `${listed(nodes)} ${nodes.length === 1 ? "starts" : "start"}.`;
   const start: Step = { atUs: 0, kind: "start", from: nodes[0] ?? "", text, label: "start", remarks: [] };
-  const anchors = [start, ...faultSteps(records, choice.faults, nodes), ...callSteps(records, focus, choice.calls)];
-  const steps = [...anchors, ...messageSteps(records, focus, choice, anchors), ...lastSteps(focus)]
+  const anchors = [start, ...faultSteps(records, choice.faults, places), ...callSteps(records, focus, choice.calls)];
+  const messages = [
+    ...serviceSteps(records, focus, choice),
+    ...messageSteps(records, focus, choice, anchors, services),
+  ];
+  const steps = [...anchors, ...messages, ...lastSteps(focus)]
     .filter(({ atUs }) => atUs <= focus.endUs)
     .sort((one, other) => one.atUs - other.atUs);
   const lines = choice.isBrief ? linesAbout(choice.calls, records) : records.logLines;

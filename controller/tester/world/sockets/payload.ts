@@ -25,11 +25,19 @@ export function dataOf(bytes: Uint8Array): string {
 /** The fields that show a payload in a message: as JSON or text under this name, and otherwise only its size. */
 export function payloadFields(data: string, name: string): Readonly<Record<string, unknown>> {
   if (data === "") return {};
-  const isWhole = data.length <= shownBytesMax;
+  const text = textOf(data, shownBytesMax);
+  if (text === null) return { bytes: data.length };
+  return data.length <= shownBytesMax ? { [name]: jsonOrText(text) } : { [name]: text, bytes: data.length };
+}
+
+/** The first bytes as text, with `…` if there are more; `null` if they are binary. */
+export function textOf(data: string, bytesMax: number): string | null {
+  const isWhole = data.length <= bytesMax;
+  if (isWhole && /^[ -~]*$/.test(data)) return data;
   // As a stream, the decoder holds back a character that is cut off.
-  const text = new TextDecoder().decode(bytesOf(data.slice(0, shownBytesMax)), { stream: !isWhole });
-  if (/[^\P{Control}\t\r\n]|\uFFFD/u.test(text)) return { bytes: data.length };
-  return isWhole ? { [name]: jsonOrText(text) } : { [name]: `${text}…`, bytes: data.length };
+  const text = new TextDecoder().decode(bytesOf(data.slice(0, bytesMax)), { stream: !isWhole });
+  if (/[^\P{Control}\t\r\n]|\uFFFD/u.test(text)) return null;
+  return isWhole ? text : `${text}…`;
 }
 
 /** The value of a JSON text; otherwise the text itself. */

@@ -13,7 +13,7 @@ import { Fingerprint } from "../../../../sim/kernel/fingerprint.ts";
 import type { Loss, NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { simulatedAddress } from "../../programs/addresses.ts";
 import type { ServicePorts } from "../backing/service-ports.ts";
-import { Conversation } from "./conversation.ts";
+import { Conversation, type ServiceReaders } from "./conversation.ts";
 import { PacketTrace, type TraceLog } from "./packet-trace.ts";
 import { payloadFields } from "./payload.ts";
 import { type EndpointParts, TcpEndpoint } from "./tcp-endpoint.ts";
@@ -25,6 +25,7 @@ export type NetworkParts = WireParts &
     readonly world: Pick<NodeWorld, "notify">;
     readonly nodes: readonly string[];
     readonly servicePorts?: ServicePorts | undefined;
+    readonly serviceReaders?: ServiceReaders | undefined;
     onListen(node: string, listening: Listening): void;
     /** Another node has tried a TCP port on which this one listens only for itself. */
     onUnreachable(node: string, listening: Listening): void;
@@ -152,7 +153,9 @@ export class SocketNetwork {
     const { servicePorts } = this.#parts;
     const host = servicePorts?.hostAt(remote.address);
     const peerNode = host?.service ?? this.#nodesByAddress.get(remote.address) ?? node;
-    const conversation = node === peerNode ? undefined : new Conversation(this.#parts, node, peerNode, remote.port);
+    const reader = host && this.#parts.serviceReaders?.(host.service);
+    const conversation =
+      node === peerNode ? undefined : new Conversation(this.#parts, node, peerNode, remote.port, reader);
     const endpoint = this.#createEndpoint({
       node,
       peerNode,
