@@ -28,4 +28,4 @@ export { createRecorder, type Recorder, type RecorderOptions } from "./own-model
 export { type Progress, progressOf, type Recovery, recoveryAfter } from "./progress.ts";
 export { fifoQueue, type QueueInput } from "./queue/model.ts";
 export type { FinalReads, Generate, MayWait } from "./workloads/generator.ts";
-export type { HttpEnding, HttpRequest, HttpResponse, OutcomeOf } from "./workloads/http-calls.ts";
+export type { HttpEnding, HttpHeaders, HttpRequest, HttpResponse, OutcomeOf } from "./workloads/http-calls.ts";

@@ -4,9 +4,8 @@ import { alignedRows, count } from "../../base/words.ts";
 import { barsOf } from "../explain.ts";
 import { excerpt } from "../history/history.ts";
 import type { DeadEnd } from "../workloads/calls.ts";
-import { isHttpRequest } from "../workloads/http-calls.ts";
+import { type AnswerTexts, answerTexts } from "./answer-texts.ts";
 import type { TimedCall } from "./calls.ts";
-import { isPlain } from "./data.ts";
 import { differences, textAt } from "./differences.ts";
 import type { GuardedModel, KeyedState } from "./guarded-model.ts";
 import type { Orders } from "./orders.ts";
@@ -27,6 +26,8 @@ const answersMax = 4;
 const statesMax = 1_000;
 const changesMax = 2;
 const lengthMax = 40;
+/** Leaves room for the name of a header before its value. */
+const lengthWithHeaderMax = 80;
 
 /**
  * Draws the calls that matter in the order that comes farthest, and the calls that real time would allow next.
@@ -55,16 +56,20 @@ export function explainDeadEnd<State, Input, Output>(
   const rows = placed.map(([at, { call, state }]) => ({
     call,
     mark: String(at + 1),
-    text: words(call, call.output.value === undefined && call.answer !== null ? "" : excerpt(answerText(call))),
+    text: words(
+      call,
+      call.output.value === undefined && call.answer !== null ? "" : excerpt(answerTexts(call, []).got),
+    ),
     note: describeState(order[at - 1]?.state ?? model.initial, state),
   }));
   for (const call of farthest.open.slice(0, blockedMax)) {
-    const { got, expected } = contrast(call, model.answersTo(farthest.state, call));
+    const { got, expected } = contrast(answerTexts(call, model.outputsOf(farthest.state, call)));
     rows.push({ call, mark: "✗", text: words(call, got), note: expected ? `expected ${expected}` : "not possible" });
   }
 
-  const right = [...farthestStates].slice(0, statesMax).flatMap((state) => model.answersTo(state, due));
-  const { got, expected } = contrast(due, right);
+  const right = [...farthestStates].slice(0, statesMax).flatMap((state) => model.outputsOf(state, due));
+  const texts = answerTexts(due, right);
+  const { got, expected } = contrast(texts);
   const doubts = unanswered.filter(({ start }) => start < due.end);
   const barred = doubts.find(({ kind }) => !possibleKinds.has(kind));
   const sentences = [
@@ -81,16 +86,15 @@ export function explainDeadEnd<State, Input, Output>(
       ? `No call can come first (✗) in the initial state ${excerpt(model.initial.text ?? model.initial.key)}:`
       : `The ${isShort ? "end of" : "calls that matter in"} the longest such order, and the calls that cannot follow it (✗):`;
   const hidden = farthest.open.length - blockedMax;
-  const allowed = [...new Set(right)];
   return {
     reason: sentences.filter(Boolean).join(" "),
     diagram: [heading, ...linesOf(rows), ...(hidden > 0 ? [`… and ${count(hidden, "more call")}`] : [])].join("\n"),
     shown: rows.map(({ call }) => call),
     deadEnd: {
       wrong: placed.length,
-      got: answerText(due),
-      expected: allowed.slice(0, answersMax).map((answer) => answerText(due, answer)),
-      moreExpected: Math.max(0, allowed.length - answersMax),
+      got: texts.got,
+      expected: texts.expected.slice(0, answersMax),
+      moreExpected: Math.max(0, texts.expected.length - answersMax),
       notes: rows.map(({ note }) => note),
       undecided: doubts.slice(-undecidedMax).map(({ index }) => index),
     },
@@ -130,28 +134,19 @@ function describeState(before: KeyedState<unknown>, after: KeyedState<unknown>):
 }
 
 /** The answer of a call beside the right ones. `expected` is empty if there is none. */
-function contrast(call: TimedCall<unknown, unknown>, right: readonly string[]): { got: string; expected: string } {
-  const distinct = [...new Set(right)];
-  const [got = "", ...expected] = whereDifferent([
-    answerText(call),
-    ...distinct.slice(0, answersMax).map((answer) => answerText(call, answer)),
-  ]);
-  if (distinct.length > answersMax) expected.push(count(distinct.length - answersMax, "other"));
+function contrast({ got: whole, expected: right, showsHeader }: AnswerTexts): { got: string; expected: string } {
+  const max = showsHeader ? lengthWithHeaderMax : lengthMax;
+  const [got = "", ...expected] = whereDifferent([whole, ...right.slice(0, answersMax)], max);
+  if (right.length > answersMax) expected.push(count(right.length - answersMax, "other"));
   return { got, expected: [...new Set(expected)].join(" or ") };
 }
 
-/** The text of an answer to a call. That of an HTTP response begins with its status: `200 {"id":1}`. */
-function answerText({ input, answer: recorded }: TimedCall<unknown, unknown>, answer = recorded ?? "?"): string {
-  if (!(isPlain(input.value) && isHttpRequest(input.value))) return answer;
-  return answer.replace(/^\{(?:"body":(.*),)?"status":(\d+)\}$/, "$2 $1").trimEnd();
-}
-
 /** Cuts long texts to the part where they begin to differ. */
-function whereDifferent(texts: readonly string[]): readonly string[] {
+function whereDifferent(texts: readonly string[], max = lengthMax): readonly string[] {
   const [first = ""] = texts;
   let common = 0;
   while (common < first.length && texts.every((text) => text[common] === first[common])) common += 1;
   const longest = Math.max(...texts.map(({ length }) => length));
-  const from = longest > lengthMax ? Math.min(common - lengthMax / 4, longest - lengthMax + 1) : 0;
-  return texts.map((text) => excerpt(from > 0 ? `…${text.slice(from)}` : text, lengthMax));
+  const from = longest > max ? Math.min(common - max / 4, longest - max + 1) : 0;
+  return texts.map((text) => excerpt(from > 0 ? `…${text.slice(from)}` : text, max));
 }

@@ -6,6 +6,7 @@ import { excerpt } from "../history/history.ts";
 import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
 import { exactText, type Held, hasFields, isPlain, NotData, outputText } from "./data.ts";
+import { withOtherHeaders } from "./http-headers.ts";
 import { type Growth, growths, type Model, ModelError, type Transition } from "./model.ts";
 
 /** A state. Those with the same key count as one. */
@@ -57,7 +58,7 @@ export class GuardedModel<State, Input, Output> {
   /** The states to which a call can lead with its recorded answer. */
   statesAfter(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly KeyedState<State>[] {
     return this.#step(state, call)
-      .filter(({ output }) => isAnswerOf(call, output))
+      .filter(({ output }) => isAnswerOf(call, withOtherHeaders(output, call)))
       .map((next) => (Object.is(next.state, state.value) ? state : this.#keyed(next.state)));
   }
 
@@ -66,9 +67,9 @@ export class GuardedModel<State, Input, Output> {
     return this.outputsOf(state, call).map(answerOf);
   }
 
-  /** All right outputs of a call. */
-  outputsOf(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly (Output | undefined)[] {
-    return this.#step(state, call).map(({ output }) => output);
+  /** All right outputs of a call, as they are compared. */
+  outputsOf(state: KeyedState<State>, call: TimedCall<Input, Output>): readonly unknown[] {
+    return this.#step(state, call).map(({ output }) => withOtherHeaders(output, call));
   }
 
   /** Whether the model's `grows` names the call as a read. */
@@ -181,7 +182,8 @@ function isAnswerOf(call: TimedCall<unknown, unknown>, output: unknown): boolean
   return typeof output === "string" ? output === call.output.value : answerOf(output) === call.answer;
 }
 
-function answerOf(output: unknown): string {
+/** The text by which an output is compared. @throws ModelError */
+export function answerOf(output: unknown): string {
   try {
     return outputText(output);
   } catch (error) {

@@ -18,12 +18,21 @@ export type HttpResponse = {
   readonly status: number;
   // biome-ignore lint/suspicious/noExplicitAny: a model reads the fields of a response without casts.
   readonly body?: any;
+  /** A recorded response always has them. Of a model's output, only the named ones are compared, and `null` means absent. */
+  readonly headers?: HttpHeaders;
+};
+
+/** Recorded names are in lower case. The values of a repeated header are joined by commas, except those of `set-cookie`. */
+export type HttpHeaders = {
+  readonly "set-cookie"?: readonly string[] | null | undefined;
+  // biome-ignore lint/suspicious/noExplicitAny: a string, which no index signature can say beside the list above.
+  readonly [name: string]: any;
 };
 
 /** How a request ended: with a response, or with an `error` instead. */
 export type HttpEnding =
   | (HttpResponse & { readonly error?: undefined })
-  | { readonly error: "timeout" | "reset"; readonly status?: undefined; readonly body?: undefined };
+  | ({ readonly error: "timeout" | "reset" } & { readonly [Field in keyof HttpResponse]?: undefined });
 
 /** The export `outcomeOf` of a model file. `undefined` keeps the default. */
 export type OutcomeOf<Input = HttpRequest> = (ending: HttpEnding, request: Input) => "ok" | "fail" | "info" | undefined;
@@ -55,11 +64,16 @@ export function isHttpRequest(body: Body): body is Body & HttpRequest {
 }
 
 /** Whether a message stands for an HTTP response. It repeats the method and the path of its request. */
-export function isHttpResponse(body: Body): body is Body & HttpRequest & HttpResponse {
+export function isHttpResponse(body: Body): body is Body & Omit<HttpRequest, "headers"> & HttpResponse {
   return body.type === "http" && typeof body["status"] === "number" && typeof body["path"] === "string";
 }
 
-/** The part of a response's message that a model sees. */
+/** The status and the body in a response's message. */
 export function responseOf({ status, body }: HttpResponse): HttpResponse {
   return body === undefined ? { status } : { status, body };
+}
+
+/** A copy with a field `headers` that is not enumerable, so that copies, comparisons and JSON omit it. */
+export function withHiddenHeaders<Value extends object>(value: Value, get: () => unknown): Value {
+  return Object.defineProperty({ ...value }, "headers", { get, enumerable: false });
 }

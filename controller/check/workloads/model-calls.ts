@@ -4,7 +4,14 @@ import type { Body } from "../../../device/node/message.ts";
 import { checkWithDeadEnd } from "../own-model/check-model.ts";
 import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import { broken, type Call, type Judged } from "./calls.ts";
-import { isHttpRequest, isHttpResponse, responseOf } from "./http-calls.ts";
+import {
+  type HttpHeaders,
+  type HttpResponse,
+  isHttpRequest,
+  isHttpResponse,
+  responseOf,
+  withHiddenHeaders,
+} from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
 import { withOneIntegerType, withPlainNumbers } from "./plain-numbers.ts";
 
@@ -34,7 +41,7 @@ export function modelCallOf({ client, request, answer, outcome, invokedAtUs, com
   return {
     process: client,
     input: structuredClone(request),
-    output: outcome === "ok" && answer !== null ? withPlainNumbers(outputOf(answer)) : undefined,
+    output: outcome === "ok" && answer !== null ? outputOf(answer) : undefined,
     outcome,
     start: invokedAtUs,
     end: completedAtUs,
@@ -55,8 +62,15 @@ function httpErrorOf(answer: Body | null, outcome: Call["outcome"]): string {
 
 /** An answer is always an object, so the field `value` alone stands for any other output. */
 function outputOf(answer: Body): unknown {
-  if (isHttpResponse(answer)) return responseOf(answer);
+  if (isHttpResponse(answer)) return modelResponseOf(answer);
   const { type, msg_id: _, in_reply_to: __, ...fields } = answer;
-  if (type === "error") return { error: fields["code"] };
-  return Object.keys(fields).every((field) => field === "value") ? fields["value"] : fields;
+  if (type === "error") return { error: withPlainNumbers(fields["code"]) };
+  return withPlainNumbers(Object.keys(fields).every((field) => field === "value") ? fields["value"] : fields);
+}
+
+/** A response as a model file sees it. It shares no object with the original. Runs before format 10 have no headers. */
+export function modelResponseOf({ status, body, headers }: HttpResponse): HttpResponse {
+  const response = responseOf({ status, body: withPlainNumbers(body) });
+  let copy: HttpHeaders | undefined;
+  return headers === undefined ? response : withHiddenHeaders(response, () => (copy ??= structuredClone(headers)));
 }

@@ -17,7 +17,14 @@ export function withOneIntegerType<Each extends { readonly output?: unknown }>(
 ): readonly Each[] {
   if (!calls.some(({ output }) => hasBigint(output))) return calls;
   const widened = (leaf: unknown) => (typeof leaf === "number" ? magnitudeOf(leaf) : leaf);
-  return calls.map((call) => ({ ...call, output: mapLeaves(call.output, widened) }));
+  return calls.map((call) => ({ ...call, output: withHiddenFieldsOf(call.output, mapLeaves(call.output, widened)) }));
+}
+
+/** Keeps the headers of a response. */
+function withHiddenFieldsOf(original: unknown, copy: unknown): unknown {
+  if (!isObject(original) || !isObject(copy)) return copy;
+  const fields = { ...Object.getOwnPropertyDescriptors(original), ...Object.getOwnPropertyDescriptors(copy) };
+  return Object.defineProperties({}, fields);
 }
 
 function hasBigint(value: unknown): boolean {

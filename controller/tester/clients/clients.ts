@@ -5,6 +5,7 @@ import { type Body, errorCodes, isDefinite, type Message } from "../../../device
 import { noTicket, type Ticket } from "../../../sim/kernel/queue.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { answerProblem, type Workload, withEmptyFields } from "../plan/workloads/workload.ts";
 import { NodeFailure } from "../programs/failures.ts";
 
@@ -157,7 +158,11 @@ export function readAnswer(
   request: Body,
   { src, body }: Message,
 ): Pick<Call, "outcome"> & { readonly answer: Body } {
-  if (workload.http !== undefined) return { answer: body, outcome: workload.http.outcomeOf(request, body) };
+  if (workload.http !== undefined) {
+    // The message may hide the headers, but the history has them.
+    const answer = isHttpResponse(body) ? { ...body, headers: body.headers } : body;
+    return { answer, outcome: workload.http.outcomeOf(request, answer) };
+  }
   const { type = "" } = request;
   const fields = workload.answers[type] ?? {};
   const answer = body.type === "error" ? body : withEmptyFields(body, fields);

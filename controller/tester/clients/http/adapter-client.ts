@@ -4,8 +4,10 @@ import { type IncomingMessage, request as openRequest } from "node:http";
 import { errorCode } from "../../../../device/errors.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
+import { headersOf } from "../../world/sockets/http-reader.ts";
 import {
   encodeRequest,
+  type ResponseHead,
   refusedAnswer,
   resetAnswer,
   responseAnswer,
@@ -53,7 +55,13 @@ async function readResponse(request: HttpRequest, response: IncomingMessage): Pr
     if (bytes > responseBytesMax) return unreadableAnswer;
     chunks.push(chunk);
   }
-  return responseAnswer(request, response.statusCode ?? 0, (name) => response.headers[name], Buffer.concat(chunks));
+  return responseAnswer(request, headOf(response), Buffer.concat(chunks));
+}
+
+/** Node's own `headers` drop the repetitions of some names, which the simulated client keeps. */
+function headOf({ statusCode: status = 0, rawHeaders }: IncomingMessage): ResponseHead {
+  const lines = rawHeaders.flatMap((name, at) => (at % 2 === 0 ? `${name}:${rawHeaders[at + 1]}` : []));
+  return { status, headers: headersOf(lines) ?? new Map() };
 }
 
 /** The codes of Node's HTTP parser begin with `HPE_`. */

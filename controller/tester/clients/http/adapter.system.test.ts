@@ -13,6 +13,7 @@ const source = `
 const held = [];
 const routes = {
   "/echo": (request, response) => request.pipe(response.setHeader("content-type", "application/json")),
+  "/login": (_, response) => response.writeHead(204, { "Set-Cookie": ["a=1, 2", "b=3"], ETag: ["1", "2"] }).end(),
   "/port": (_, response) => response.end(process.env.PORT),
   "/reset": (request) => request.socket.destroy(),
   "/half": (request) => request.socket.end("HTTP/1.1 200 OK\\r\\ncontent-length: 9\\r\\n\\r\\nhalf"),
@@ -70,7 +71,9 @@ async function withServer(work: (server: Server) => Promise<void>): Promise<void
 test("a response becomes an answer, and a broken one an error with an unknown outcome", () =>
   withServer(async ({ ask }) => {
     const request = { method: "PUT", body: { value: "ä" } };
-    expect(await ask("/echo", request)).toEqual({ type: "http", path: "/echo", status: 200, ...request });
+    const headers = { "content-type": "application/json" };
+    expect(await ask("/echo", request)).toEqual({ type: "http", path: "/echo", status: 200, headers, ...request });
+    expect((await ask("/login"))["headers"]).toEqual({ "set-cookie": ["a=1, 2", "b=3"], etag: "1, 2" });
     expect([await ask("/reset"), await ask("/half")]).toEqual([resetAnswer, resetAnswer]);
     expect([await ask("/redis"), await ask("/large")]).toEqual([unreadableAnswer, unreadableAnswer]);
   }));

@@ -2,7 +2,8 @@
 
 import { parseExact } from "../../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
-import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
+import type { HttpHeaders, HttpRequest } from "../../../check/workloads/http-calls.ts";
+import type { HttpHead } from "../../world/sockets/http-reader.ts";
 import { dataOf } from "../../world/sockets/payload.ts";
 
 /** A request that is ready to be sent. The names of its headers are in lower case. */
@@ -14,8 +15,14 @@ export type EncodedRequest = {
   readonly content: Uint8Array;
 };
 
+/** The head of a response. */
+export type ResponseHead = Pick<HttpHead, "status" | "headers">;
+
 /** The most bytes that a client accepts as the body of a response. */
 export const responseBytesMax = 4 << 20;
+
+/** The HTTP library sets these, by the moment or the connection, so no model could expect them. */
+const unrecordedHeaders: ReadonlySet<string> = new Set(["connection", "date", "keep-alive", "transfer-encoding"]);
 
 const jsonType = /^[^;]*[/+]json\s*(?:;|$)/i;
 const charsetParameter = /;\s*charset="?([^\s;"]+)/i;
@@ -44,13 +51,17 @@ export function encodeRequest({ method, path, body, headers = {} }: HttpRequest,
 /** The answer to a client, without `in_reply_to`. */
 export function responseAnswer(
   { method, path }: HttpRequest,
-  status: number,
-  headerOf: (name: "content-type" | "content-encoding") => string | undefined,
+  { status, headers }: ResponseHead,
   content: Uint8Array,
 ): Body {
-  if (content.length > 0 && (headerOf("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
-  const body = bodyOf(content, headerOf("content-type") ?? "");
-  return { type: "http", method, path, status, ...(body !== undefined && { body }) };
+  if (content.length > 0 && (headers.get("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
+  const body = bodyOf(content, headers.get("content-type") ?? "");
+  return { type: "http", method, path, status, ...(body !== undefined && { body }), headers: recordedOf(headers) };
+}
+
+function recordedOf(headers: ResponseHead["headers"]): HttpHeaders {
+  const kept = [...headers].filter(([name]) => !unrecordedHeaders.has(name));
+  return Object.fromEntries(kept.map(([name, value]) => [name, name === "set-cookie" ? value.split("\n") : value]));
 }
 
 /** Content that is not what its type declares gets a form of its own, so that it never equals a well-formed body. */

@@ -17,12 +17,16 @@ function clientOf(machines) {
   const workload = { http: new HttpOutcomes(() => undefined) };
   const clients = new Clients(machines.world, workload, (request) => machines.world.carry(request));
   const calls: string[] = [];
+  const answers: unknown[] = [];
   const ask = (request = { method: "PUT", path: "/a" }) => {
     const question = { client: "c1", node: "n2", body: httpMessageOf(request), timeoutUs: 5_000_000 };
-    clients.ask(question, false, ({ outcome, answer }) => calls.push(`${outcome}: ${answer && bodyText(answer, 99)}`));
+    clients.ask(question, false, ({ outcome, answer }) => {
+      calls.push(`${outcome}: ${answer && bodyText(answer, 99)}`);
+      answers.push(answer);
+    });
     return machines.run();
   };
-  return { ask, calls };
+  return { ask, calls, answers };
 }
 
 test.each([
@@ -76,6 +80,17 @@ test.each([
     expect(calls).toEqual([call]);
   },
 );
+
+test("a call has the headers that a model can expect, with each cookie apart, and the events have none", () => {
+  const machines = new Machines().listen();
+  const { ask, answers } = clientOf(machines);
+  const cookies = ["Set-Cookie: a=1, 2", "set-cookie: b=3"];
+  ask()
+    .write("n2", head(204, ...cookies, "ETag: 1", "ETag: 2", "Date: today", "Connection: keep-alive"))
+    .run();
+  expect(answers[0].headers).toEqual({ "set-cookie": ["a=1, 2", "b=3"], etag: "1, 2" });
+  expect(JSON.stringify(machines.world.log)).not.toContain("etag");
+});
 
 test("a closed port is a failure, since nothing was sent", () => {
   const { ask, calls } = clientOf(new Machines());

@@ -2,7 +2,7 @@
 
 import type { Body, Message } from "../../../../device/node/message.ts";
 import type { StreamEvent } from "../../../../device/program/protocol/sockets.ts";
-import { type HttpRequest, isHttpRequest } from "../../../check/workloads/http-calls.ts";
+import { type HttpRequest, isHttpRequest, withHiddenHeaders } from "../../../check/workloads/http-calls.ts";
 import { serverPort } from "../../programs/addresses.ts";
 import { type HttpHead, HttpReader } from "../../world/sockets/http-reader.ts";
 import { bytesOf, dataOf } from "../../world/sockets/payload.ts";
@@ -40,8 +40,11 @@ export class SimulatedClients {
     if (!isHttpRequest(request)) throw new TypeError(`"${request.type}" is no HTTP request.`);
     const pool = this.#poolOf(node);
     const [connection = new Connection(this.#network, node, pool)] = pool.idle;
-    const answer = (body: Body) =>
-      this.#send({ src: node, dest: client, body: { ...body, in_reply_to: request.msg_id ?? 0 } });
+    const answer = ({ headers, ...fields }: Body): void => {
+      // The events omit the headers. One with a process id, say, would make a run differ from its repetition.
+      const body = withHiddenHeaders({ ...fields, in_reply_to: request.msg_id ?? 0 }, () => headers);
+      this.#send({ src: node, dest: client, body });
+    };
     connection.begin({ request, head: null, content: "", answer });
   }
 
@@ -142,6 +145,6 @@ class Connection {
     else this.#close();
     if (exchange === null || exchange.head === null) return;
     const { request, head, content, answer } = exchange;
-    answer(responseAnswer(request, head.status, (name) => head.headers.get(name), bytesOf(content)));
+    answer(responseAnswer(request, head, bytesOf(content)));
   }
 }

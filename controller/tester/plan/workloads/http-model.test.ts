@@ -19,17 +19,32 @@ test("outcomeOf gets each ending but a refusal", () => {
   const outcomes = new HttpOutcomes(choose);
   expect(answers.map((answer) => outcomes.outcomeOf(request, answer))).toEqual(["fail", "info", "info", "info"]);
   const endings = [{ error: "timeout" }, { error: "reset" }, { status: 200, body: { a: 1 } }];
-  expect(choose.mock.calls).toEqual(endings.map((ending) => [ending, request]));
+  expect(choose.mock.calls.map(([endingOf, given]) => [endingOf(), given])).toEqual(
+    endings.map((ending) => [ending, request]),
+  );
 });
 
 test("a replay has the changed outcomes without the model file, for the same request and ending only", () => {
   const other = { ...request, path: "/keys/2" };
-  const outcomes = new HttpOutcomes(({ body }) => (body === "no leader" ? "fail" : undefined));
+  const outcomes = new HttpOutcomes((endingOf) => (endingOf().body === "no leader" ? "fail" : undefined));
   for (const each of [request, other]) outcomes.outcomeOf(each, response(503, "no leader"));
   const replay = new HttpOutcomes(() => undefined, JSON.parse(JSON.stringify(outcomes.changesOf([request]))));
   expect(replay.outcomeOf(request, response(503, "no leader"))).toBe("fail");
   expect(replay.outcomeOf(request, response(503, "no quorum"))).toBe("info");
   expect(replay.outcomeOf(other, response(503, "no leader"))).toBe("info");
+});
+
+test("a changed outcome depends on the headers only if outcomeOf has read them", () => {
+  const busy = (headers) => ({ ...response(503), headers });
+  const [retry, other] = [busy({ "retry-after": "1" }), busy({ "x-id": "7" })];
+  const replayed = (choose) => {
+    const outcomes = new HttpOutcomes(choose);
+    outcomes.outcomeOf(request, retry);
+    const replay = new HttpOutcomes(() => undefined, outcomes.changesOf([request]));
+    return [retry, other].map((answer) => replay.outcomeOf(request, answer));
+  };
+  expect(replayed((endingOf) => endingOf().headers["retry-after"] && "fail")).toEqual(["fail", "info"]);
+  expect(replayed(() => "fail")).toEqual(["fail", "fail"]);
 });
 
 test.each([

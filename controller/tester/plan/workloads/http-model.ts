@@ -5,7 +5,13 @@ import { type Body, isDefinite } from "../../../../device/node/message.ts";
 import { isPlain } from "../../../check/own-model/data.ts";
 import { ModelError } from "../../../check/own-model/model.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
-import { type HttpEnding, httpTypeOf, isHttpResponse, responseOf } from "../../../check/workloads/http-calls.ts";
+import {
+  type HttpEnding,
+  httpTypeOf,
+  isHttpResponse,
+  responseOf,
+  withHiddenHeaders,
+} from "../../../check/workloads/http-calls.ts";
 import { withPlainNumbers } from "../../../check/workloads/plain-numbers.ts";
 
 type Outcome = Call["outcome"];
@@ -13,8 +19,8 @@ type Outcome = Call["outcome"];
 /** A call whose outcome the model file has changed. `ending` is the JSON text of an `HttpEnding`. */
 export type ChangedOutcome = { readonly request: Body; readonly ending: string; readonly outcome: Outcome };
 
-/** Returns the model file's outcome, or `undefined` for the default. */
-type ChooseOutcome = (ending: HttpEnding, request: Body) => Outcome | undefined;
+/** Returns the model file's outcome, or `undefined` for the default. Each call of `endingOf` gives a new copy. */
+type ChooseOutcome = (endingOf: () => HttpEnding, request: Body) => Outcome | undefined;
 
 const token = /^[\w!#$%&'*+.^`|~-]+$/;
 /** The client sets these itself. */
@@ -36,8 +42,19 @@ export class HttpOutcomes {
     if (answer?.type === "error" && isDefinite(answer["code"])) return "fail";
     const ending = endingOf(answer);
     const usual = ending.status === undefined || ending.status >= 500 ? "info" : "ok";
-    const call = { request, ending: stringifyExact(ending) };
-    const outcome = this.#changed.get(keyOf(call))?.outcome ?? this.#choose(withPlainBody(ending), request) ?? usual;
+    const headers = answer !== null && isHttpResponse(answer) ? answer.headers : undefined;
+    const plain = { request, ending: stringifyExact(ending) };
+    const whole = () => ({ request, ending: stringifyExact({ ...ending, headers }) });
+    const known = this.#changed.size > 0 && (this.#changed.get(keyOf(plain)) ?? this.#changed.get(keyOf(whole())));
+    if (known) return known.outcome;
+    // Headers belong to a change only if they were read, since some differ in each run.
+    let hasReadHeaders = false;
+    const readHeaders = () => {
+      hasReadHeaders = true;
+      return structuredClone(headers);
+    };
+    const outcome = this.#choose(() => withHiddenHeaders(withPlainBody(ending), readHeaders), request) ?? usual;
+    const call = hasReadHeaders ? whole() : plain;
     if (outcome !== usual) this.#changed.set(keyOf(call), { ...call, outcome });
     return outcome;
   }

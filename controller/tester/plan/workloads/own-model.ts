@@ -96,9 +96,9 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
 function httpOutcomesOf({ http }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
   if (http === undefined) return undefined;
   const { outcomeOf } = http;
-  return new HttpOutcomes((ending, request) => {
+  return new HttpOutcomes((endingOf, request) => {
     if (outcomeOf === undefined) return undefined;
-    const ask = () => checkedOutcome(outcomeOf(structuredClone(ending), structuredClone(request)), ending);
+    const ask = () => checkedOutcome(outcomeOf(endingOf(), structuredClone(request)), endingOf());
     return run("outcomeOf", () => callTwice("outcomeOf", ask));
   });
 }

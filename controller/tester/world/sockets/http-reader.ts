@@ -5,7 +5,7 @@ export type HttpHead = {
   readonly method: string;
   readonly target: string;
   readonly status: number;
-  /** By name in lower case. The values of a repeated header are joined by commas. */
+  /** By name in lower case. The values of a repeated header are joined by commas, and those of `set-cookie` by line breaks. */
   readonly headers: ReadonlyMap<string, string>;
 };
 
@@ -139,14 +139,15 @@ export class HttpReader {
   }
 }
 
-/** `null` if a line is no header. */
-function headersOf(lines: readonly string[]): ReadonlyMap<string, string> | null {
+/** The `headers` of a head with these lines; `null` if a line is no header. */
+export function headersOf(lines: readonly string[]): ReadonlyMap<string, string> | null {
   const headers = new Map<string, string>();
   for (const line of lines) {
     const name = /^[\w!#$%&'*+.^`|~-]+(?=:)/.exec(line)?.[0].toLowerCase();
     if (name === undefined) return null;
     const [earlier, value] = [headers.get(name), line.slice(name.length + 1).trim()];
     if (earlier === undefined) headers.set(name, value);
+    else if (name === "set-cookie") headers.set(name, `${earlier}\n${value}`);
     // Node's client keeps the first type too.
     else if (name !== "content-type") headers.set(name, `${earlier}, ${value}`);
   }
