@@ -170,6 +170,8 @@ export type GatewayHost = {
   readonly sha1?: (bytes: Uint8Array) => string;
   /** Starts a program that lies beside the board's own, such as `lua`. Absent on a simulated board. */
   readonly startThread?: (program: string) => Thread;
+  /** Takes what a client has asked for that only the original server has, as part of a sentence. Only tests of clients set it. */
+  readonly onLack?: (lack: string) => void;
   /** Logs a warning. The same message is logged at most every ten seconds. */
   readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
 };

@@ -2,8 +2,8 @@
 
 import type { Random } from "../../../device/random.ts";
 import type { EventQueue } from "../../../sim/kernel/queue.ts";
-import { listed } from "../../base/words.ts";
 import { serviceHostsOf } from "../programs/service-hosts.ts";
+import { lackSentence } from "../world/backing/lacks.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
 import { ServicePorts } from "../world/backing/service-ports.ts";
 import type { BackingServices } from "../world/backing/services.ts";
@@ -52,10 +52,6 @@ export class RunServices {
   get doubt(): string | null {
     const { lacks, failure } = this.#services;
     if (failure !== null) return `${failure} That is a bug in Adrift's services, and says nothing about your program.`;
-    if (lacks.length === 0) return null;
-    return (
-      `The program uses ${listed(lacks)}, which the services of --with lack. Test it with a server of your own and --outside ` +
-      "(docs/reference/backing-services.md)."
-    );
+    return lacks.length === 0 ? null : lackSentence(lacks);
   }
 }

@@ -213,6 +213,8 @@ export class Run {
   /** Throws the first error of a program. */
   examine(): void {
     const { world, nodes } = this;
+    // Ends the run, whose result then has this doubt instead of a failure.
+    if (this.#services?.doubt) throw new NodeFailure(this.#services.doubt);
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
       if (event?.kind === "fails") throw failureOf(event.node, event.error);

@@ -152,6 +152,7 @@ export class RequestProcessor {
         return;
       }
       case "sasl":
+        this.#settings.onLack?.("SASL for ZooKeeper");
         writeSaslRefusal(output, xid);
         this.#connections.closeAfter(connection, "authentication");
         return;
@@ -159,6 +160,7 @@ export class RequestProcessor {
         writeResponse(output, { xid, zxid, error: treeError.marshalling });
         return;
       case "unknown":
+        this.#settings.onLack?.("an unimplemented ZooKeeper operation, such as check outside a multi");
         writeResponse(output, { xid, zxid, error: treeError.unimplemented });
         this.#connections.closeAfter(connection, "unsupported");
         return;

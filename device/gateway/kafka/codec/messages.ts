@@ -36,7 +36,12 @@ export type DecodedRequest =
   /** ApiVersions in an unknown version. The client retries with a lower one after it receives `response`. */
   | { readonly kind: "tooNew"; readonly response: Uint8Array }
   /** The connection must be closed. `reason` is one line for the log, without any text of the client. */
-  | { readonly kind: "refused"; readonly reason: string };
+  | {
+      readonly kind: "refused";
+      readonly reason: string;
+      /** Set if the request may be well formed, but is of a key or version that boards lack. */
+      readonly lacked?: { readonly key: number; readonly version: number };
+    };
 
 const namesByKey = new Map(apiNames.map((name) => [apis[name].key, name]));
 
@@ -48,7 +53,8 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest {
   const correlationId = reader.int32();
   if (reader.isMalformed) return { kind: "refused", reason: "The request is shorter than a header" };
   const name = namesByKey.get(key);
-  if (name === undefined) return { kind: "refused", reason: `Requests with the key ${key} are not supported` };
+  if (name === undefined)
+    return { kind: "refused", reason: `Requests with the key ${key} are not supported`, lacked: { key, version } };
   const { first, last } = apis[name];
   if (version >= first && version <= last) {
     const request = readRequest(reader, { name, version, correlationId });
@@ -60,7 +66,8 @@ export function decodeRequest(frame: Uint8Array): DecodedRequest {
     const body = { error: errors.unsupportedVersion, apis: offeredVersions };
     return { kind: "tooNew", response: encodeResponse({ name, version: 0, correlationId }, body) };
   }
-  return { kind: "refused", reason: `The request ${name} has version ${version}; use ${first} to ${last}` };
+  const reason = `The request ${name} has version ${version}; use ${first} to ${last}`;
+  return { kind: "refused", reason, lacked: { key, version } };
 }
 
 /** Encodes the response to a request, as a frame with its length. */

@@ -3,6 +3,7 @@
 import { type ClosingCause, reportClosing } from "../../closing.ts";
 import type { GatewayHost, Peer, PortEffects } from "../../gateway.ts";
 import { type ApiName, decodeRequest, type KafkaRequest } from "../codec/index.ts";
+import { lackOf } from "../lacks.ts";
 import { connectionsMaxFor, limits } from "../limits.ts";
 import { Connection, type OpenRequest } from "./connection.ts";
 
@@ -10,7 +11,7 @@ import { Connection, type OpenRequest } from "./connection.ts";
 export type Handlers = { readonly [Name in ApiName]: (request: OpenRequest<Name>) => void };
 
 /** What the connections need. */
-export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | "warn" | "memoryBytes"> & {
+export type ConnectionsSettings = Pick<GatewayHost, "isCongested" | "hasTime" | "warn" | "memoryBytes" | "onLack"> & {
   readonly handlers: Handlers;
   /** Called before each valid request is handled. */
   readonly onRequest: () => void;
@@ -143,6 +144,8 @@ export class Connections {
       }
       const frame = connection.takeFrame();
       const decoded = decodeRequest(frame);
+      const lack = this.#settings.onLack && lackOf(decoded);
+      if (lack) this.#settings.onLack?.(lack);
       if (decoded.kind === "refused") connection.finish(this.#settings, "unsupported", decoded.reason);
       else if (decoded.kind === "tooNew") connection.answer(decoded.response);
       else this.#handle(connection, decoded.request, frame.length + decoded.items * limits.itemBytes);

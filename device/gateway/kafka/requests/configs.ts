@@ -98,8 +98,10 @@ export function parseConfigs(
       if (problem !== null) return invalid(explain(problem, key, name));
       settings[key] = value;
     } else if (fixed.has(name)) {
-      if (text !== null && text.toLowerCase() !== fixed.get(name))
+      if (text !== null && text.toLowerCase() !== fixed.get(name)) {
+        host.onLack?.(`the Kafka topic setting ${name}`);
         return invalid(`The setting ${name} can only be ${fixed.get(name)}.`);
+      }
     } else if (!ignored.has(name)) {
       const known = [...keysByName.keys()].join(", ");
       return invalid(`The setting ${JSON.stringify(name.slice(0, 80))} is not supported. Use: ${known}.`);

@@ -3,6 +3,7 @@
 import { type ApiName, errors, offeredVersions, type ResponseInput } from "../codec/index.ts";
 import type { Handlers, OpenRequest } from "../connections/index.ts";
 import type { Caller, Coordinator } from "../groups/index.ts";
+import { lackedVersions } from "../lacks.ts";
 import { alterConfigs, createPartitions, createTopics, deleteTopics, describeConfigs } from "./admin.ts";
 import type { Context } from "./context.ts";
 import type { Fetches } from "./fetch.ts";
@@ -15,10 +16,11 @@ import { describeLogDirs, electLeaders } from "./replicas.ts";
 export function createHandlers(context: Context, fetches: Fetches, groups: Coordinator): Handlers {
   /** The connections whose clients have named their software. These show the messages of errors. */
   const modern = new WeakSet<object>();
+  const apis = context.host.onLack === undefined ? offeredVersions : [...offeredVersions, ...lackedVersions];
   return {
     apiVersions({ body, connection, respond }) {
       if (body.softwareName !== "") modern.add(connection);
-      respond({ error: errors.none, apis: offeredVersions });
+      respond({ error: errors.none, apis });
     },
     metadata: (request) => metadata(context, request),
     produce: (request) => produce(context, request),

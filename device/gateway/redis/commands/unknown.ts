@@ -24,7 +24,8 @@ const lacking: Readonly<Record<string, string>> = {
     msetex object shutdown slowlog sort sort_ro substr swapdb`,
 };
 
-const features = new Map(
+/** The feature of each of these commands. */
+export const lackedFeatures: ReadonlyMap<string, string> = new Map(
   Object.entries(lacking).flatMap(([feature, names]) => names.split(/\s+/).map((name) => [name, feature])),
 );
 
@@ -34,7 +35,7 @@ const quotedMax = 128;
 /** The reply to a request whose name is in no table. Clients that probe for a command look for its first words. */
 export function unknownCommand(request: Request): ErrorReply {
   const name = quotable(request[0] ?? "", quotedMax);
-  const feature = features.get(name.toLowerCase());
+  const feature = lackedFeatures.get(name.toLowerCase());
   if (feature !== undefined) {
     const advice = "See docs/reference/cache.md in the package adrift-raft for its commands.";
     return error(`ERR unknown command '${name}': Redis has it, but Adrift's cache has no ${feature}. ${advice}`);

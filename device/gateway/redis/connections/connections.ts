@@ -18,7 +18,7 @@ import { endTransaction } from "./transactions.ts";
 /** What the connections need. */
 export type ConnectionsSettings = Pick<
   GatewayHost,
-  "board" | "createSecret" | "isCongested" | "hasTime" | "warn" | "memoryBytes"
+  "board" | "createSecret" | "isCongested" | "hasTime" | "warn" | "memoryBytes" | "onLack"
 > & {
   readonly backend: Backend;
   readonly settings: CacheSettings;
@@ -56,6 +56,7 @@ export class Connections {
       subscriptions: new Subscriptions((subscriber, message, bytes) => this.#deliver(subscriber, message, bytes)),
       counts: { connections: 0, rejected: 0, commands: 0 },
       nowUs: 0,
+      onLack: settings.onLack,
       touch: (connection) => {
         if (this.#byId.get(connection.id) === connection) this.#withOutput.add(connection);
       },
@@ -183,8 +184,10 @@ export class Connections {
       }
       const request = connection.requests?.next() ?? null;
       if (request === null) continue;
-      if ("kind" in request) this.#refuse(connection, "malformed", request.reply);
-      else dispatch(connection, request, this.#server);
+      if ("kind" in request) {
+        if (request.reply?.text.endsWith("invalid bulk length")) this.#server.onLack?.("a Redis value above 8 MiB");
+        this.#refuse(connection, "malformed", request.reply);
+      } else dispatch(connection, request, this.#server);
     }
   }
 

@@ -2,6 +2,7 @@
 
 import { notFromScript, Pending } from "../backend.ts";
 import { hasArity, unknownCommand, wrongArity } from "../commands/index.ts";
+import { lackOf } from "../lacks.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
 import { limits, sizeOf } from "./limits.ts";
@@ -17,6 +18,7 @@ const forScripts: ReadonlySet<string> = new Set(["ping", "echo", "select", "time
 /** Handles a request, and adds its replies to the connection. */
 export function dispatch(connection: Connection, request: Request, server: Server): void {
   server.counts.commands += 1;
+  reportLack(request, server);
   const transactionBytes = connection.transaction?.bytes ?? 0;
   const reply = replyTo(connection, request, server);
   if (reply instanceof Pending && reply.blocks) connection.blockingBytes = transactionBytes + sizeOf(request);
@@ -25,6 +27,7 @@ export function dispatch(connection: Connection, request: Request, server: Serve
 
 /** See `RunForScript`. */
 export function runForScript(connection: Connection, request: Request, server: Server): Reply | undefined {
+  reportLack(request, server);
   const first = wordAt(request, 0);
   const name = nameOf(first, request);
   const command = serverCommands.get(name);
@@ -47,11 +50,17 @@ function replyTo(connection: Connection, request: Request, server: Server): Repl
     case "runs":
       return command.run(connection, request, server);
     case "refused":
+      server.onLack?.(`the Redis command ${name.toUpperCase()} inside MULTI`);
       return reject(connection, name, error("ERR Command not allowed inside a transaction"));
     case "queued":
     case undefined:
       return queue(transaction, request, () => command.run(connection, request, server));
   }
+}
+
+function reportLack(request: Request, { onLack }: Server): void {
+  const lack = onLack && lackOf(request);
+  if (lack) onLack(lack);
 }
 
 /** The checks before a command is executed or queued, in Redis's order. */

@@ -24,6 +24,8 @@ export type Server = {
   readonly counts: { connections: number; rejected: number; commands: number };
   /** The time of the current input, on the board's monotonic clock. */
   nowUs: number;
+  /** See `GatewayHost.onLack`. */
+  readonly onLack: ((lack: string) => void) | undefined;
   /** Gives a connection a turn: it may have output or work. */
   touch(connection: Connection): void;
   /** Closes a connection without its unsent output. */

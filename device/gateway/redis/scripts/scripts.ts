@@ -93,6 +93,7 @@ export class Scripts {
     caller.database = database;
     if (end.kind === "done") return end.reply;
     for (const message of messages?.splice(earlierMessages) ?? []) message.discard();
+    this.#host.onLack?.(`a Lua script beyond a limit (${end.reason})`);
     return end.reason === outOfMemory.text ? outOfMemory : error(`ERR ${end.reason}. The script has changed nothing.`);
   }
 

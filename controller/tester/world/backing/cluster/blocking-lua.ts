@@ -10,7 +10,7 @@ const scriptMsMax = 5_000;
 const startMsMax = 60_000;
 
 /** One thread for all boards and runs, since a script runs to its end at once, and leaves nothing behind. */
-export class BlockingLua {
+export class BlockingLua implements Thread {
   readonly #threads: Threads;
   readonly #program: string;
   /** `null` until the first script, and after one that has not ended regularly. */
@@ -24,30 +24,26 @@ export class BlockingLua {
     this.#program = basename(file, ".mjs");
   }
 
-  /** The thread as one gateway sees it. It never sends `ready`, and `receive` always has a message. */
-  open(onLack: (lack: string) => void): Thread {
-    return {
-      send: (message) => {
-        this.#thread ??= this.#start();
-        this.#deadlineMs ??= performance.now() + scriptMsMax;
-        this.#thread.send(message);
-      },
-      receive: () => {
-        const message = this.#thread === null ? undefined : receiveUntil(this.#thread, this.#deadlineMs ?? 0);
-        if (message === undefined) {
-          onLack(`a Lua script that runs for more than ${scriptMsMax / 1_000} s`);
-          return { kind: "failed", reason: "the script does not end" };
-        }
-        if (!isList(message) && objectOr(message)["kind"] === "done") this.#deadlineMs = null;
-        return message;
-      },
-      stop: () => {
-        if (this.#deadlineMs === null) return;
-        this.#thread?.stop();
-        this.#thread = null;
-        this.#deadlineMs = null;
-      },
-    };
+  send(message: Json): void {
+    this.#thread ??= this.#start();
+    this.#deadlineMs ??= performance.now() + scriptMsMax;
+    this.#thread.send(message);
+  }
+
+  /** Always has a message, and never `ready`. */
+  receive(): Json {
+    const message = this.#thread === null ? undefined : receiveUntil(this.#thread, this.#deadlineMs ?? 0);
+    if (message === undefined) return { kind: "failed", reason: "it does not end" };
+    if (!isList(message) && objectOr(message)["kind"] === "done") this.#deadlineMs = null;
+    return message;
+  }
+
+  /** An idle thread stays for the next gateway. */
+  stop(): void {
+    if (this.#deadlineMs === null) return;
+    this.#thread?.stop();
+    this.#thread = null;
+    this.#deadlineMs = null;
   }
 
   #start(): Thread {

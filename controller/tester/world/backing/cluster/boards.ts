@@ -87,6 +87,6 @@ function partsOf({ service, machines, createGateway }: Offer, onLack: (lack: str
   );
   return [
     ...machines.map((createMachine) => ({ createMachine })),
-    { gateway: { protocol: service, addresses, create: (host) => createGateway(host, onLack) } },
+    { gateway: { protocol: service, addresses, create: (host) => createGateway({ ...host, onLack }) } },
   ];
 }

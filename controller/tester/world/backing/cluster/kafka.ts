@@ -5,10 +5,8 @@ import { kafka } from "../../../../../device/gateway/kafka/protocol.ts";
 import { GroupsMachine } from "../../../../../device/machine/groups/index.ts";
 import { TopicsMachine } from "../../../../../device/machine/topics/index.ts";
 import { serviceBoardCount } from "../../../programs/service-hosts.ts";
+import { firstRequests } from "../board-settings.ts";
 import { machineOf, type Offer } from "./offer.ts";
-
-/** ApiVersions in version 0, without a client id. */
-const apiVersions = Buffer.from("0000000a0012000000000000ffff", "hex");
 
 /** A topic is created at its first use, with one partition and a replica on each board. */
 export async function loadOffer(): Promise<Offer> {
@@ -18,7 +16,7 @@ export async function loadOffer(): Promise<Offer> {
     machines: [() => new TopicsMachine(), () => new GroupsMachine()],
     createGateway: (host) => kafka.create({ ...host, decompressors }, kafka.defaults),
     start: {
-      request: apiVersions,
+      request: firstRequests.kafka,
       hasStarted(board) {
         const topics = machineOf(board, "topics");
         return topics instanceof TopicsMachine && topics.boards.length === serviceBoardCount;

@@ -10,8 +10,7 @@ export type Offer = {
   readonly service: BuiltInService;
   /** Each creates one of its replicated machines. Every board has the tree anyway. */
   readonly machines: readonly (() => Machine)[];
-  /** @param onLack Takes what a client has asked for that only the original has. */
-  createGateway(host: StoringHost, onLack: (lack: string) => void): Gateway;
+  createGateway(host: StoringHost): Gateway;
   /** A service that waits for its first client gets this request, and has started when `hasStarted` holds on all boards. */
   readonly start?: { readonly request: Uint8Array; hasStarted(board: SimBoard): boolean };
   /** If one board serves all clients: its name, by the state of `board`. */

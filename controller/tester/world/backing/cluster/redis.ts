@@ -3,22 +3,14 @@
 import { createHash } from "node:crypto";
 import { candidatesIn } from "../../../../../device/gateway/redis/leader/election.ts";
 import { redis } from "../../../../../device/gateway/redis/protocol.ts";
-import type { CacheSettings } from "../../../../../device/gateway/redis/settings.ts";
 import { CacheMachine } from "../../../../../device/machine/cache/index.ts";
 import { Tree } from "../../../../../device/machine/tree/index.ts";
 import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
 import { findPrograms } from "../../../../bench/local/programs.ts";
 import { serviceBoardCount } from "../../../programs/service-hosts.ts";
+import { firstRequests, redisSettings } from "../board-settings.ts";
 import { BlockingLua } from "./blocking-lua.ts";
 import { machineOf, type Offer } from "./offer.ts";
-
-/** No acknowledged write is lost, and no key is evicted. */
-const settings: CacheSettings = {
-  ...redis.defaults,
-  mode: "majority",
-  eviction: "noeviction",
-  maxmemoryMegabytes: 512,
-};
 
 /** The boards trust their clocks, so keys also age during a failover. */
 export async function loadOffer(): Promise<Offer> {
@@ -27,10 +19,10 @@ export async function loadOffer(): Promise<Offer> {
   return {
     service: "redis",
     machines: [() => new CacheMachine()],
-    createGateway: (host, onLack) =>
-      redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => lua.open(onLack) }, settings),
+    createGateway: (host) =>
+      redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => lua }, redisSettings),
     start: {
-      request: Buffer.from("PING\r\n"),
+      request: firstRequests.redis,
       hasStarted: (board) => candidatesOf(board).length === serviceBoardCount,
     },
     leaderSeenBy: (board) => candidatesOf(board)[0]?.board,

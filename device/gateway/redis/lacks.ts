@@ -1,0 +1,52 @@
+/** Finds the requests that Redis would serve, but the cache does not. A test of a client cannot judge what follows them. */
+
+import { optionAt } from "./commands/arguments.ts";
+import { lackedFeatures } from "./commands/unknown.ts";
+import type { Request } from "./resp/index.ts";
+
+/** Left out are those that clients only try, and work without, such as `CLIENT MAINT_NOTIFICATIONS`. */
+const subcommands: ReadonlyMap<string, readonly string[]> = new Map(
+  Object.entries({
+    client: "caching getredir no-evict no-touch pause reply tracking trackinginfo unblock unpause",
+    command: "getkeysandflags",
+    config: "resetstat rewrite set",
+    memory: "doctor malloc-stats purge stats",
+    pubsub: "shardchannels shardnumsub",
+    script: "debug",
+  }).map(([name, words]) => [name, words.split(" ")]),
+);
+
+/** The modules that are part of Redis 8. */
+const ofModule = /^(?:bf|cf|cms|ft|json|tdigest|topk|ts)\.[a-z_]{1,20}$/;
+
+const luaFunction = /\b(?:cjson\.new|redis\.acl_check_cmd)\b/;
+
+/** The lack as part of a sentence. `null` if the cache has all that the request needs, or Redis would refuse it too. */
+export function lackOf(request: Request): string | null {
+  const name = optionAt(request, 0);
+  const feature = lackedFeatures.get(name);
+  const command = (...words: readonly string[]): string => `the Redis command ${words.join(" ").toUpperCase()}`;
+  if (feature !== undefined) return feature === "such command" ? command(name) : `${command(name)} (${feature})`;
+  if (ofModule.test(name)) return command(name);
+  if (subcommands.get(name)?.includes(optionAt(request, 1))) return command(name, optionAt(request, 1));
+  switch (name) {
+    case "set":
+    case "delex": {
+      const at = name === "set" ? 3 : 2;
+      return /^ifd(?:eq|ne)$/.test(optionAt(request, at)) ? command(name, optionAt(request, at)) : null;
+    }
+    case "subscribe":
+    case "psubscribe":
+      return request.some((channel) => /^__key(?:space|event|\*)/.test(channel)) ? "keyspace notifications" : null;
+    case "client":
+      return optionAt(request, 1) === "kill" && request.length > 4 ? "CLIENT KILL with several filters" : null;
+    case "eval":
+    case "eval_ro":
+    case "script": {
+      const [found] = luaFunction.exec(request[name === "script" ? 2 : 1] ?? "") ?? [];
+      return found === undefined ? null : `the Lua function ${found}`;
+    }
+    default:
+      return null;
+  }
+}
