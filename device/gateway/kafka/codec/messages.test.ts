@@ -102,15 +102,15 @@ describe("headers", () => {
   });
 
   test.each([
-    ["an unknown key", "0011 0000 00000001 ffff", "key 17"],
-    ["a version that is too old", "0001 0003 00000001 ffff", "use 4 to 13"],
-    ["a version that is too new", "0001 000e 00000001 ffff", "use 4 to 13"],
+    ["an unknown key", "0011 0000 00000001 ffff", "key 17", { key: 17, version: 0 }],
+    ["a version that is too old", "0001 0003 00000001 ffff", "use 4 to 13", { key: 1, version: 3 }],
+    ["a version that is too new", "0001 000e 00000001 ffff", "use 4 to 13", { key: 1, version: 14 }],
     ["null in place of a string", "000c 0001 00000001 ffff ffff 00000005 0000", "malformed"],
     ["a length below -1", "0003 0001 00000001 ffff fffffffe", "malformed"],
     ["a count of two billion", "0003 0001 00000001 ffff 7fffffff 0000", "more than 2048 items"],
     ["a varint without an end", "0003 0009 00000001 ffff 00 80808080808080808080 01 000000 00", "malformed"],
-  ])("a request with %s is refused", (_, frame, reason) => {
-    expect(decodeRequest(hex(frame))).toEqual({ kind: "refused", reason: expect.stringContaining(reason) });
+  ])("a request with %s is refused", (_, frame, reason, lacked = undefined) => {
+    expect(decodeRequest(hex(frame))).toEqual({ kind: "refused", reason: expect.stringContaining(reason), lacked });
   });
 });
 
