@@ -117,8 +117,8 @@ async function isFree(port: number): Promise<boolean> {
 }
 
 /** Whether a server accepts a connection, which is closed at once. */
-export function accepts(port: number, host = "127.0.0.1"): Promise<boolean> {
-  const socket = connect({ host, port });
+export function accepts(port: number, host = "127.0.0.1", localAddress?: string): Promise<boolean> {
+  const socket = connect({ host, port, ...(localAddress && { localAddress }) });
   return once(socket, "connect")
     .then(
       () => true,

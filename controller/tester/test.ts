@@ -8,16 +8,19 @@ import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
+import { type Peers, runWithPeers } from "./peer-addresses.ts";
 import type { RunSettings } from "./plan/settings.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
-import { localAddresses } from "./programs/local-ports.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
+import { runBeforeEach } from "./programs/outside/before-each.ts";
+import { readOutsideVariables } from "./programs/outside/variables.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { measureBaseline } from "./run/baseline-run.ts";
+import { measureBaseline, noFaults } from "./run/baseline-run.ts";
 import type { RunWatcher } from "./run/driver.ts";
 import { type ExecuteRun, executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
+import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
 import type { RecordedRun } from "./run/result.ts";
@@ -28,6 +31,8 @@ import type { RunSize } from "./shrink/variant.ts";
 import type { ShrinkParts } from "./shrink/variant-runs.ts";
 import { runStage, type StagePlan } from "./stages/stage-runs.ts";
 import { measureRun } from "./verdict/costs.ts";
+import { reachedFaults } from "./verdict/fault-reach.ts";
+import { kindsTried } from "./verdict/faults.ts";
 import { judgeRun, type RunDemands } from "./verdict/judge.ts";
 
 /** What to run. */
@@ -52,6 +57,8 @@ export type ProgramOnBoards = {
   readonly kind: "boards";
   /** Why its runs are in real time, as part of a sentence. */
   readonly where: string;
+  /** Where the program was looked up on this machine. */
+  readonly folder: string;
   /** Starts the bench, does the work, and cleans up. */
   use<Result>(watcher: TestWatcher, work: (run: ExecuteRun) => Promise<Result>): Promise<Result>;
 };
@@ -116,7 +123,9 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
   const isServer = plan.settings.workload.http !== undefined;
   const command = { ...program.command, ...(isServer && { isServer, hasWallClock: true as const }) };
   const real = (why: OutsideWorld) => runInRealTime(plan, program.command, why, watcher, tools);
+  if (hasOutside(plan)) return real(new OutsideWorld("the servers of --outside keep their own time"));
   if (plan.isReal) return real(new OutsideWorld("--real was given"));
+  await reset(plan, tools);
   try {
     if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
       return await real(new OutsideWorld(withoutTurns[isServer ? "server" : "node"]));
@@ -132,20 +141,40 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
 }
 
 /** Runs a command with real sockets, on the ports of this machine. */
-async function runInRealTime(
+function runInRealTime(
   plan: TestPlan,
   command: ProgramCommand,
   why: OutsideWorld,
   watcher: TestWatcher,
   tools: RunTools,
 ): Promise<ReportedRun> {
-  const nodes = plan.settings.bench.boards.map(({ name }) => name);
-  const run = (program: Pick<CommandProgram, "command" | "bypass" | "addresses">) =>
-    runHere(plan, { ...program, kind: "command", keepsTurns: false }, why.message, watcher, tools);
-  if (plan.settings.workload.http !== undefined)
-    return withAdapter(command, nodes, tools.cleanup, (adapter) => run({ command: adapter, bypass: "connections" }));
-  const bypass = why.usesNetwork ? "sockets" : undefined;
-  return run({ command, bypass, addresses: await localAddresses(nodes) });
+  const { backing, workload } = plan.settings;
+  const settings = { ...plan.settings, isRealTime: true };
+  const services = readOutsideVariables(backing?.outside ?? [], command.environment).map(outsideService);
+  const withProgram = <Result>(peers: Peers, work: (program: NodeProgram) => Promise<Result>): Promise<Result> => {
+    const run = (started: ProgramCommand) =>
+      work({ kind: "command", command: started, keepsTurns: false, ...peers, services, cause: why });
+    return workload.http === undefined ? run(command) : withAdapter(command, peers.addresses, tools.cleanup, run);
+  };
+  const runCalm = async (program: NodeProgram, seed: number) => {
+    const parts = seedPartsOf(plan, (calm, given) => executeRun(calm, program, given), watcher, tools);
+    return judgeRun(await runAside({ ...settings, ...noFaults, seed }, parts), { ...plan.demands, ...noFaults });
+  };
+  return runWithPeers(settings, {
+    runAll: (peers) => withProgram(peers, (program) => runHere(plan, program, why.message, watcher, tools)),
+    runCalm: (peers, seed) => withProgram(peers, (program) => runCalm(program, seed)),
+  });
+}
+
+function hasOutside({ settings }: TestPlan): boolean {
+  return (settings.backing?.outside.length ?? 0) > 0;
+}
+
+/** Runs the command of `--before-each`, if there is one. */
+async function reset({ settings, program }: TestPlan, { cleanup, watcher }: RunTools): Promise<void> {
+  const text = settings.backing?.beforeEach ?? null;
+  const { folder } = program.kind === "command" ? program.command : program;
+  if (text !== null) await runBeforeEach({ text, folder }, cleanup, watcher.isInterrupted);
 }
 
 /** Runs a file with a function in this process, or as processes if it needs them. */
@@ -159,7 +188,9 @@ async function runFile(
     runHere(plan, { kind: "module", program, output }, null, watcher, tools);
   const asProcesses = (command: ProgramCommand) =>
     runInPossibleTime({ ...plan, program: { kind: "command", command } }, watcher, tools);
-  return (await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses);
+  return (
+    (hasOutside(plan) ? null : await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses)
+  );
 }
 
 /** Runs the seeds or the stage on this machine. */
@@ -175,7 +206,9 @@ async function runHere(
   const parts = { ...seedPartsOf(plan, runOne, watcher, tools), isInProcess: program.kind === "module" };
   if (series !== undefined && realTime === null) {
     const settings = { ...plan.settings, isRealTime: false, onMessage: watcher.onMessage };
-    return runSeries(series, { ...parts, settings, program, firstSeed, watcher });
+    // A reset would disturb the runs in other lanes.
+    const workers = settings.backing?.beforeEach == null ? series.workers : undefined;
+    return runSeries({ ...series, workers }, { ...parts, settings, program, firstSeed, watcher });
   }
   if (stage === undefined) return runSeeds(plan, parts, realTime, watcher);
   const { storedFormat } = plan.settings;
@@ -188,12 +221,12 @@ async function runHere(
 /** Shows only in the journal of a run on boards. */
 const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
 
-function seedPartsOf(
-  { demands, mayShrink = false }: TestPlan,
-  runOne: ExecuteRun,
-  watcher: TestWatcher,
-  tools: RunTools,
-) {
+function seedPartsOf(plan: TestPlan, execute: ExecuteRun, watcher: TestWatcher, tools: RunTools) {
+  const { demands, mayShrink = false } = plan;
+  const runOne: ExecuteRun = async (settings, given) => {
+    await reset(plan, given);
+    return execute(settings, given);
+  };
   const onShrinking = (share: number, smallest: RunSize) => watcher.onShrinking?.(share, smallest);
   return { runOne, tools, demands, mayShrink, onShrinking };
 }
@@ -210,10 +243,11 @@ async function runSeeds(
   const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
   const timed = { ...plan.settings, isRealTime: realTime !== null };
   const baseline = await measureBaseline(timed, (calm) => runAside(calm, parts));
+  const reached = new Set<string>();
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
-    const settings = { ...timed, baseline, seed, tried };
+    const settings = { ...timed, baseline, seed, tried, reachedBefore: [...reached] };
     const openJournal = () =>
       watcher.openJournal?.({ ...withoutRecords(demands, seed, killed), realTime, runs: number });
     const first = await runSeed(
@@ -231,6 +265,7 @@ async function runSeeds(
     });
     if (number === runs || run.judged.verdict !== "valid" || isErratic(run)) return measured();
     watcher.onPassed?.(measured());
+    if (realTime !== null) for (const kind of kindsTried({ faults: reachedFaults(run.result) })) reached.add(kind);
   }
 }
 

@@ -123,7 +123,7 @@ export class Cabling {
     for (const { from, to, forwarder } of this.#paths) {
       const [here, there] = [this.#topology.indexOf(from), this.#topology.indexOf(to)];
       forwarder.setDirections({
-        toBroker: this.#topology.reaches(here, there),
+        toServer: this.#topology.reaches(here, there),
         toClient: this.#topology.reaches(there, here),
       });
       forwarder.setServed(!this.#withoutProcess.has(to));

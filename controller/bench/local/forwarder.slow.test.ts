@@ -4,8 +4,8 @@ import { errorCode } from "../../../device/errors.ts";
 import { Forwarder } from "./forwarder.ts";
 import { createTestServer, dial, type TestServer, type TestSocket } from "./sockets.fixture.ts";
 
-const whole = { toBroker: true, toClient: true };
-const cut = { toBroker: false, toClient: false };
+const whole = { toServer: true, toClient: true };
+const cut = { toServer: false, toClient: false };
 
 /** Polls often, since most conditions hold within a fraction of a millisecond. */
 function until<T>(condition: () => T) {
@@ -206,13 +206,13 @@ describe("a cut path", () => {
 describe("a path that is cut in one direction", () => {
   test("forwards the other direction", async () => {
     const { client, server } = await pair();
-    forwarder.setDirections({ toBroker: false, toClient: true });
+    forwarder.setDirections({ toServer: false, toClient: true });
     client.socket.write("lost");
     server.socket.write("delivered");
     await until(() => client.text() === "delivered");
     await settle();
     expect(server.text()).toBe("");
-    forwarder.setDirections({ toBroker: true, toClient: false });
+    forwarder.setDirections({ toServer: true, toClient: false });
     server.socket.write(", held back");
     await until(() => server.text() === "lost");
     await settle();
@@ -222,7 +222,7 @@ describe("a path that is cut in one direction", () => {
   });
 
   test("accepts no new connection, since its handshake could not complete", async () => {
-    forwarder.setDirections({ toBroker: true, toClient: false });
+    forwarder.setDirections({ toServer: true, toClient: false });
     const client = await connectThrough();
     client.socket.write("hello?");
     await settle();

@@ -10,10 +10,28 @@ import { connect, type Socket } from "node:net";
 import { resetSocket } from "../../../device/mqtt/reset-socket.ts";
 
 /** The open directions of a path. */
-export type Directions = { readonly toBroker: boolean; readonly toClient: boolean };
+export type Directions = { readonly toServer: boolean; readonly toClient: boolean };
 
-/** `near` is the client's end, `far` the broker's. */
+/** `near` is the client's end, `far` the server's. */
 export type EndName = "near" | "far";
+
+/** Where a server listens. */
+export type Endpoint = { readonly host: string; readonly port: number };
+
+/** The server of one connection. `tap` sees the bytes of both ends when they reach the forwarder. */
+export type Upstream = Endpoint & {
+  readonly localAddress?: string | undefined;
+  tap?(from: EndName, bytes: Buffer): void;
+};
+
+/** Where the connections of a forwarder lead, and what happens to their bytes. */
+export type Route = {
+  /** Called once for each connection, when its handshake can complete. `null` resets it. */
+  upstream(): Upstream | null;
+  /** By how many ms these bytes are late, and all behind them; or whether a reset of both ends takes their place. */
+  fateOf?(from: EndName, bytes: Buffer): number | "reset";
+  onConnection?(): void;
+};
 
 /** The limit of data that is held here. Only a socket that is read reports a reset. */
 const heldBytesMax = 1024 * 1024;
@@ -25,33 +43,38 @@ type End = {
   isOpen: boolean;
   /** `ended`: after a FIN. `gone`: after a reset, or a power cut of its machine. */
   state: "open" | "ended" | "gone";
-  held: Buffer[];
+  /** In order, each with the earliest time at which it may leave. */
+  held: { readonly bytes: Buffer; readonly dueMs: number }[];
   heldBytes: number;
+  /** Runs until the first held bytes are due. */
+  timer?: NodeJS.Timeout;
 };
 
 /** Forwards one connection. */
 export class Link {
   readonly #near: End;
   readonly #far: End;
-  readonly #brokerPort: number;
+  readonly #route: Route;
   readonly #onOver: () => void;
+  /** `null` until the far end is connected. */
+  #upstream: Upstream | null = null;
 
   /**
    * @param near the client's connection
    * @param onOver called when both ends are closed
    */
-  constructor(near: Socket, directions: Directions, brokerPort: number, onOver: () => void) {
-    this.#near = { socket: near, isOpen: directions.toBroker, state: "open", held: [], heldBytes: 0 };
+  constructor(near: Socket, directions: Directions, route: Route, onOver: () => void) {
+    this.#near = { socket: near, isOpen: directions.toServer, state: "open", held: [], heldBytes: 0 };
     this.#far = { socket: null, isOpen: directions.toClient, state: "open", held: [], heldBytes: 0 };
-    this.#brokerPort = brokerPort;
+    this.#route = route;
     this.#onOver = onOver;
     this.#listen(this.#near, near);
     this.#connectIfOpen();
   }
 
   /** Opens and closes directions. */
-  setDirections({ toBroker, toClient }: Directions): void {
-    this.#near.isOpen = toBroker;
+  setDirections({ toServer, toClient }: Directions): void {
+    this.#near.isOpen = toServer;
     this.#far.isOpen = toClient;
     this.#connectIfOpen();
     this.#forward(this.#near);
@@ -68,15 +91,25 @@ export class Link {
 
   /** Resets both connections. */
   destroy(): void {
-    for (const { socket } of [this.#near, this.#far]) if (socket !== null) resetSocket(socket);
+    for (const { socket, timer } of [this.#near, this.#far]) {
+      clearTimeout(timer);
+      if (socket !== null) resetSocket(socket);
+    }
   }
 
-  /** Connects to the broker if both directions are open, as a TCP handshake needs. */
+  /** Connects to the server if both directions are open, as a TCP handshake needs. */
   #connectIfOpen(): void {
     const [near, far] = [this.#near, this.#far];
     if (far.socket !== null || far.state !== "open" || near.state === "gone" || !near.isOpen || !far.isOpen) return;
-    far.socket = connect({ host: "127.0.0.1", port: this.#brokerPort, noDelay: true, allowHalfOpen: true });
+    this.#upstream = this.#route.upstream();
+    if (this.#upstream === null) {
+      this.#lose(far);
+      return;
+    }
+    const { host, port, localAddress } = this.#upstream;
+    far.socket = connect({ host, port, noDelay: true, allowHalfOpen: true, ...(localAddress && { localAddress }) });
     this.#listen(far, far.socket);
+    for (const { bytes } of near.held) this.#upstream.tap?.("near", bytes);
     this.#forward(near);
   }
 
@@ -96,13 +129,21 @@ export class Link {
   }
 
   #onData(end: End, bytes: Buffer): void {
+    const name = end === this.#near ? "near" : "far";
+    this.#upstream?.tap?.(name, bytes);
+    const fate = this.#route.fateOf?.(name, bytes) ?? 0;
+    if (fate === "reset") {
+      this.destroy();
+      return;
+    }
     const { socket: other, state } = this.#otherOf(end);
-    if (end.isOpen && other !== null && state !== "gone" && end.held.length === 0) {
+    if (fate === 0 && end.isOpen && other !== null && state !== "gone" && end.held.length === 0) {
       if (!other.write(bytes)) end.socket?.pause();
       return;
     }
-    end.held.push(bytes);
+    end.held.push({ bytes, dueMs: performance.now() + fate });
     end.heldBytes += bytes.length;
+    if (fate > 0 && end.held.length === 1) this.#forward(end);
     if (end.heldBytes > heldBytesMax) end.socket?.pause();
   }
 
@@ -116,6 +157,7 @@ export class Link {
   /** Forwards the held data of this end, if its direction is open. */
   #forward(end: End): void {
     const other = this.#otherOf(end);
+    clearTimeout(end.timer);
     if (!end.isOpen || other.socket === null) {
       this.#checkIfOver();
       return;
@@ -125,10 +167,14 @@ export class Link {
       return;
     }
     if (other.state === "gone") return;
-    for (const bytes of end.held) other.socket.write(bytes);
-    end.held = [];
-    end.heldBytes = 0;
-    if (end.state === "ended") other.socket.end();
+    const nowMs = performance.now();
+    const late = end.held.find(({ dueMs }) => dueMs > nowMs);
+    for (const { bytes } of end.held.splice(0, late === undefined ? end.held.length : end.held.indexOf(late))) {
+      other.socket.write(bytes);
+      end.heldBytes -= bytes.length;
+    }
+    if (late !== undefined) end.timer = setTimeout(() => this.#forward(end), late.dueMs - nowMs);
+    else if (end.state === "ended") other.socket.end();
     else if (!other.socket.writableNeedDrain) end.socket?.resume();
   }
 

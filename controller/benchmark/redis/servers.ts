@@ -76,7 +76,7 @@ export async function startWatched(product: Product, timeoutMs: number, atEnd: A
   for (const port of sentinels) {
     await until("the Sentinels have found each other", async () => /slaves=2,sentinels=3/.test(await askInfo(port)));
   }
-  return { leader: cable.port, sentinels, cut: () => cable.setDirections({ toBroker: false, toClient: false }) };
+  return { leader: cable.port, sentinels, cut: () => cable.setDirections({ toServer: false, toClient: false }) };
 }
 
 /** No snapshots, and no delay of 5 s before a replica gets its first copy. */

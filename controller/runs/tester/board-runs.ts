@@ -29,7 +29,7 @@ class NoVerdict extends UserError {
 }
 
 /** The program on the boards of this bench. The boards' own processes keep running: some have brokers, and all report on their cables. */
-export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): ProgramOnBoards {
+export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): Omit<ProgramOnBoards, "folder"> {
   const { kind, benchFile } = chosen;
   return {
     kind: "boards",

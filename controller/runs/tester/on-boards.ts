@@ -48,7 +48,7 @@ export async function planOnBoards(
   planOf: (program: ProgramOnBoards) => TestPlan,
 ): Promise<TestPlan | { readonly ended: ExitStatus }> {
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
-  const simulated = planOf(onBoards(await pack(given, kind, shell), chosen, shell));
+  const simulated = planOf({ ...onBoards(await pack(given, kind, shell), chosen, shell), folder: given.folder });
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
   const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
   if (problem) throw new UserError(problem);

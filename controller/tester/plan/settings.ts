@@ -39,6 +39,8 @@ export type RunSettings = {
   readonly storedFormat?: number | undefined;
   /** In real time, what the command's earlier runs have tried. The run adds its own faults. */
   readonly tried?: Tried | undefined;
+  /** In real time, the kinds of faults that have reached the program in those runs. */
+  readonly reachedBefore?: readonly string[];
   /** For a model file in virtual time: what a run without faults has served. */
   readonly baseline?: readonly ServedKind[] | undefined;
   /** For such a run: when it tries some final reads, counted from the clients' start. It sends none at its end. */

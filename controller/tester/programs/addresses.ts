@@ -4,7 +4,13 @@
 export const serverPort = 8080;
 
 /** A node's name, and the host and port at which the other nodes reach it. */
-export type NodeAddress = { readonly name: string; readonly host: string; readonly port: number };
+export type NodeAddress = {
+  readonly name: string;
+  readonly host: string;
+  readonly port: number;
+  /** Set if each other node reaches it through a forwarder of its own: the port of that, by the other node's name. */
+  readonly forwarders?: Readonly<Record<string, number>>;
+};
 
 /** The addresses in a network in which each node's name is its host name. */
 export function namedAddresses(nodes: readonly string[]): readonly NodeAddress[] {
@@ -13,7 +19,8 @@ export function namedAddresses(nodes: readonly string[]): readonly NodeAddress[]
 
 /** The variables of one node, except for `PORT`. */
 export function addressVariables(node: string, addresses: readonly NodeAddress[]): Readonly<Record<string, string>> {
-  const listOf = (some: readonly NodeAddress[]) => some.map(({ host, port }) => `${host}:${port}`).join();
+  const listOf = (some: readonly NodeAddress[]) =>
+    some.map(({ host, port, forwarders }) => `${host}:${forwarders?.[node] ?? port}`).join();
   return {
     ADRIFT_NODE: node,
     ADRIFT_NODES: addresses.map(({ name }) => name).join(),

@@ -5,13 +5,17 @@ export type BypassWay = {
   readonly way:
     | "connections"
     | "sockets"
-    | "simulated sockets"
+    | "carried sockets"
+    | "direct connections"
+    | "other server"
     | "unfollowed files"
     | "outside files"
     | "shared file system"
     | "files"
     | "signals";
   readonly file?: string;
+  /** The host and the port of a server. */
+  readonly address?: string;
   /** Why the bench lacks what it would need. */
   readonly reason?: string;
 };

@@ -74,21 +74,30 @@ export function unknownReceiver(by: string, message: Message, nodes: readonly st
   );
 }
 
+/** A host, or the path of a Unix socket. A lookup has no port. */
+type Destination = { readonly host: string; readonly port?: number | undefined };
+
 /** Thrown if a program cannot keep virtual time. The message is the reason, as part of a sentence. */
 export class OutsideWorld extends Error {
   override readonly name = "OutsideWorld";
-  /** Whether the reason is a socket. In real time, no partition reaches it. */
+  /** Whether the reason is a socket. */
   readonly usesNetwork: boolean;
+  /** Set if that socket leads out of the test. */
+  readonly destination: Destination | undefined;
 
-  constructor(reason: string, usesNetwork = false) {
+  constructor(reason: string, usesNetwork = false, destination?: Destination) {
     super(reason);
     this.usesNetwork = usesNetwork;
+    this.destination = destination;
   }
 }
 
 /** The program's request for real time in a line for the bench; `null` if there is none. */
-export function obstacleIn({ obstacle, usesNetwork }: UncheckedLine): OutsideWorld | null {
-  return typeof obstacle === "string" ? new OutsideWorld(obstacle, usesNetwork === true) : null;
+export function obstacleIn({ obstacle, usesNetwork, host, port }: UncheckedLine): OutsideWorld | null {
+  if (typeof obstacle !== "string") return null;
+  const destination =
+    typeof host === "string" ? { host, port: typeof port === "number" ? port : undefined } : undefined;
+  return new OutsideWorld(obstacle, usesNetwork === true, destination);
 }
 
 /** An error of a learner's program, which ended the run: what happened, where, and what to try. */

@@ -13,6 +13,9 @@ import type { RecordedRun } from "./result.ts";
 
 type Execute = (settings: RunSettings) => Promise<RecordedRun>;
 
+/** Replaces the faults of any settings. */
+export const noFaults = { faults: [], hasAllFaults: false, scheduled: [], recorded: undefined } as const;
+
 /** Long enough for an election, and for some requests of each kind at each node. */
 const baseline = { durationUs: 5_000_000, readSampleUs: 4_000_000, requestsPerSecondAtNode: 10 } as const;
 /** Always the same, so that a run ends in the same way whichever seed its test began with. */
@@ -84,6 +87,5 @@ function endsInFailures(calls: readonly Call[]): boolean {
 /** Without `mayWait`, a run waits for no late answers. */
 function withoutFaults(settings: TestSettings): RunSettings {
   const { mayWait: _, ...workload } = settings.workload;
-  const calm = { faults: [], hasAllFaults: false, scheduled: [], recorded: undefined };
-  return { ...settings, ...calm, seed, workload, skipsEnding: true };
+  return { ...settings, ...noFaults, seed, workload, skipsEnding: true };
 }

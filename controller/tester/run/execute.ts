@@ -8,7 +8,7 @@ import { LogFile } from "../../bench/local/log-file.ts";
 import { hasTrait } from "../../experiment/fault-kinds.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
 import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
-import { addressVariables, type NodeAddress, namedAddresses } from "../programs/addresses.ts";
+import { addressVariables, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
 import { NodeFailure } from "../programs/failures.ts";
@@ -26,19 +26,16 @@ import { AmplifiedFlood } from "../world/flood.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
 import { TimedLog } from "./node-logs.ts";
+import { RealNetwork, type RealSetup } from "./real-network.ts";
 import type { RecordedRun } from "./result.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
 export type NodeProgram =
-  | {
+  | ({
       readonly kind: "command";
       readonly command: ProgramCommand;
       readonly keepsTurns: boolean;
-      /** Set if its real sockets are certain to carry traffic. */
-      readonly bypass?: "sockets" | "connections" | undefined;
-      /** Set in real time, where the nodes share this machine's ports. */
-      readonly addresses?: readonly NodeAddress[];
-    }
+    } & Partial<RealSetup>)
   | { readonly kind: "module"; readonly program: Program; readonly output?: CapturedOutput };
 
 /** The dependencies of a run. */
@@ -75,7 +72,7 @@ export async function executeRun(
   const log = new TimedLog();
   const startServices = await servicesFor(settings);
   const readers = startServices && (await import("../world/sockets/services/service-readers.ts"));
-  const record = (guard: Guard | null) => {
+  const record = (guard: Guard | null, network: RealNetwork | null = null) => {
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
       tools.onErrorLine?.(node, line);
@@ -89,16 +86,21 @@ export async function executeRun(
         startServices,
         lacksWallClock: program.kind === "command" && !program.command.hasWallClock,
       },
-      startHostOf(program, settings, data, ledgers, { ...tools, onErrorLine }),
+      startHostOf(program, settings, { data, ledgers, network }, { ...tools, onErrorLine }),
       tools.watcher,
       guard,
       data,
     );
+    const { executor, world } = driver.run;
+    executor.observe(() => network?.follow(executor, () => world.nowUs));
     return recordRun(driver);
   };
   if (program.kind === "module") return { ...(await withGuard(record)), logLines: log.lines };
-  const result = await record(null)
+  const network = await RealNetwork.open(settings, program);
+  const result = await record(null, network)
+    .finally(() => network.close())
     .finally(() => ledgers.remove())
+    .then((recorded) => network.complete(recorded))
     .catch((error: unknown) => {
       data.finish("unknown");
       throw error;
@@ -143,42 +145,54 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   return { ...run.result(failure), ...observed };
 }
 
+/** What the processes of one run share. */
+type HostParts = {
+  readonly data: DataDirectories;
+  readonly ledgers: TimestampLedgers;
+  readonly network: RealNetwork | null;
+};
+
 function startHostOf(
   program: NodeProgram,
   settings: RunSettings,
-  data: DataDirectories,
-  ledgers: TimestampLedgers,
+  { data, ledgers, network }: HostParts,
   { cleanup, logFolder, onErrorLine, transcript, awaitsLog = transcript !== undefined }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
-  const { keepsTurns, bypass, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
+  const { keepsTurns, addresses = namedAddresses(settings.bench.boards.map(({ name }) => name)) } = program;
   const delays = hasStableDelays(settings) && { ADRIFT_DELAY_SEED: String(settings.seed) };
   const given = { ...program.command, environment: { ...program.command.environment, ...delays } };
   const command = keepsTurns ? inVirtualTime(given, settings) : inRealTime(program.command);
   // A stage decides the fate of each message, which it cannot do for packets.
-  const commandOf = (node: string): ProgramCommand =>
-    keepsTurns && settings.stageCase === undefined
-      ? withSimulatedNetwork(command, node, addresses)
-      : { ...command, environment: { ...command.environment, ...addressVariables(node, addresses) } };
+  const commandOf = (node: string): ProgramCommand => {
+    if (keepsTurns && settings.stageCase === undefined) return withSimulatedNetwork(command, node, addresses);
+    const variables = { ...addressVariables(node, addresses), ...network?.variablesOf(node) };
+    return { ...command, environment: { ...command.environment, ...variables } };
+  };
   const idsByNode = new Map<string, () => number>();
   const savedByNode = new Map<string, string>();
   const hasFaults = plannedKinds(settings).length > 0;
   return (start, listener) => {
-    // Only Linux shows the sockets of a process.
-    if (bypass !== undefined) queueMicrotask(() => listener.onBypass?.({ node: start.id, way: bypass }));
     const nextMessageId = idsByNode.get(start.id) ?? messageIds(start.id, start.ids);
     idsByNode.set(start.id, nextMessageId);
     const log = new LogFile(join(logFolder, `${start.id}.log`));
     const onSave = (state: string) => savedByNode.set(start.id, state);
     const onOpenFiles = (files: readonly OpenFile[]) => data.noteOpenFiles(start.id, files);
     const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, awaitsLog, hasFaults, onOpenFiles };
-    return new ProcessHost(
+    const onKill = (pids: readonly number[]) => network?.noteKill(start.id, pids);
+    const onReady = (node: string): void => {
+      network?.noteReady(node);
+      listener.onReady(node);
+    };
+    const host = new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),
       keepsTurns,
-      tools,
-      listener,
+      { ...tools, onKill, hasForwarders: settings.isRealTime },
+      { ...listener, onReady },
     );
+    network?.noteStart(start.id, () => host.pids);
+    return host;
   };
 }
 

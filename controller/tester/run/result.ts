@@ -7,7 +7,7 @@ import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { Backing } from "../../experiment/programs/backing.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import type { Recovery } from "../clients/ending.ts";
-import type { DrawnEntry, IdleFault, NodeFault } from "../plan/faults/kinds.ts";
+import type { DrawnEntry, IdleFault, NodeFault, Touch } from "../plan/faults/kinds.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
 import type { Bypass } from "../programs/bypass.ts";
@@ -49,6 +49,14 @@ export type RecordedRun = {
   readonly drawn?: readonly DrawnEntry[] | undefined;
   readonly idleFaults?: readonly IdleFault[];
   readonly bypasses?: readonly Bypass[];
+  /** Set in real time if the nodes have sockets. A fault of the network then counts only if it has touched traffic. */
+  readonly touches?: readonly Touch[];
+  /** The kinds of faults that have reached the program in earlier runs of its test. */
+  readonly reachedBefore?: readonly string[];
+  /** Set if the nodes use each other's ports, and had forwarders for that. `advertiser` has sent a peer an address. */
+  readonly forwardedPeers?: { readonly advertiser: string | null };
+  /** A server outside the test that the nodes have used: its address, or the variable with that. */
+  readonly outsideServer?: string;
   /** Missing on boards. */
   readonly diskStops?: readonly DiskStop[];
   /** Missing on boards, and for a program in this process. */

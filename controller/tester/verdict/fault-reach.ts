@@ -2,20 +2,28 @@
  * Whether the faults of a run have reached the program, on any bench.
  *
  * A fault counts unless the program has a way around it: a bench cuts only the messages that it carries, and loses only the writes
- * that it sees. A program that has nothing to send or to flush needs no such way, and has passed the fault.
+ * that it sees. A program that has nothing to send or to flush needs no such way, and has passed the fault. Real sockets cannot be
+ * watched completely, so with those a fault of the network must also have touched traffic.
  */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
-import type { IdleFault, NodeFault } from "../plan/faults/kinds.ts";
+import type { IdleFault, NodeFault, Touch } from "../plan/faults/kinds.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { FaultEffects, RecordedRun } from "../run/result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
-type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes">;
+type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes" | "touches" | "reachedBefore">;
 
 const partitions: readonly string[] = ["cut", "flap", "split", "isolate", "disconnect"];
 const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
+/** For each kind of fault of the network, what it does to the traffic of a forwarder. */
+const touchOfKind: Readonly<Record<string, Touch["by"]>> = {
+  partition: "cut",
+  "one-way": "cut",
+  noise: "noise",
+  reset: "reset",
+};
 const withNetwork = "add --bench netns --network (docs/guide/real-servers.md)";
 const onLoopDisks = "To cut the power of a real file system, add --bench local, as root on Linux";
 
@@ -25,7 +33,19 @@ const escapes: {
 } = {
   connections: { kinds: ofMessages, why: throughSockets },
   sockets: { kinds: ofMessages, why: throughSockets },
-  "simulated sockets": {
+  "direct connections": {
+    kinds: ofMessages,
+    why: ({ address }) =>
+      `a node connects to ${address} directly, but in real time faults affect only the addresses in ADRIFT_PEERS. Use no ` +
+      `others, not even one that a peer has sent, or ${withNetwork}`,
+  },
+  "other server": {
+    kinds: [...ofMessages, "reset"],
+    why: ({ node, address }) =>
+      `${node} connects to ${address} directly. Take that address from an environment variable, and name it with --outside. If ` +
+      "the server has sent the address, as the members of a cluster do, let the client ignore it (docs/reference/backing-services.md)",
+  },
+  "carried sockets": {
     kinds: ["lie"],
     why: ({ node }) =>
       `${node} sends through sockets, but a liar changes only messages of node.send or standard output`,
@@ -53,10 +73,10 @@ const escapes: {
   signals: { kinds: ["pause"], why: ({ reason = "" }) => reason.replace(/\.$/, "") },
 };
 
-function throughSockets({ node }: Bypass): string {
+function throughSockets({ node, reason }: Bypass): string {
+  if (reason !== undefined) return `${reason}, or ${withNetwork}`;
   return (
-    `${node} uses sockets, but outside virtual time this bench affects only the messages that it carries itself. To cut real ` +
-    `connections, ${withNetwork}`
+    `${node} uses sockets, whose traffic this bench does not carry. To cut any real ` + `connection, ${withNetwork}`
   );
 }
 
@@ -65,10 +85,15 @@ export function nemesisKind(kind: string): string {
   return partitions.includes(kind) ? "partition" : kind;
 }
 
+/** Whether a kind of fault can affect the connections between nodes. */
+export function isBetweenNodes(kind: string): boolean {
+  return ["partition", "one-way", "noise"].includes(nemesisKind(kind)) && kind !== "disconnect";
+}
+
 /** One bypass for each way that the program has used. */
 export function allBypasses(result: Recorded): readonly Bypass[] {
   const ofSocket = flightsBetweenNodes(result).find(isOfSocket);
-  const simulated: readonly Bypass[] = ofSocket === undefined ? [] : [{ node: ofSocket.by, way: "simulated sockets" }];
+  const simulated: readonly Bypass[] = ofSocket === undefined ? [] : [{ node: ofSocket.by, way: "carried sockets" }];
   return [...(result.bypasses ?? []), ...simulated].filter(
     (bypass, at, all) => all.findIndex(({ way }) => way === bypass.way) === at,
   );
@@ -79,14 +104,36 @@ export function unreachedKinds(result: Recorded): readonly IdleFault[] {
   const bypasses = allBypasses(result);
   return [...new Set(result.faults.map(({ kind }) => nemesisKind(kind)))].flatMap((kind) => {
     const bypass = bypasses.find((each) => escapes[each.way].kinds.includes(kind));
-    return bypass === undefined ? [] : { kind, why: escapes[bypass.way].why(bypass) };
+    if (bypass !== undefined) return { kind, why: escapes[bypass.way].why(bypass) };
+    const ofKind = result.faults.filter((fault) => nemesisKind(fault.kind) === kind);
+    return result.reachedBefore?.includes(kind) === true || ofKind.some(trafficTest(result))
+      ? []
+      : { kind, why: noTraffic };
   });
+}
+
+const noTraffic =
+  "it touched no traffic. In real time, it affects only the addresses in ADRIFT_PEERS, and those of --with and --outside. If the " +
+  "nodes use these, raise --rate or --nemesis-interval";
+
+/** Returns a test of whether a fault has touched traffic, or need not. */
+function trafficTest(result: Recorded): (fault: NodeFault) => boolean {
+  if (result.touches === undefined) return () => true;
+  const ofFlights = flightsBetweenNodes(result).map(({ lost, atUs }) => ({
+    by: lost === "cut" ? lost : "noise",
+    atUs,
+  }));
+  const touches = [...result.touches, ...ofFlights];
+  return ({ kind, fromUs, toUs }) => {
+    const wanted = touchOfKind[nemesisKind(kind)];
+    return wanted === undefined || touches.some(({ by, atUs }) => by === wanted && fromUs <= atUs && atUs <= toUs);
+  };
 }
 
 /** The faults that count. A power cut that has lost nothing for lack of reach counts as a crash. */
 export function reachedFaults(result: Recorded): readonly NodeFault[] {
   const unreached = new Set(unreachedKinds(result).map(({ kind }) => kind));
-  return result.faults.flatMap((fault) => {
+  return result.faults.filter(trafficTest(result)).flatMap((fault) => {
     if (!unreached.has(nemesisKind(fault.kind))) return fault;
     return fault.kind === "power-cut" ? { ...fault, kind: "crash" } : [];
   });
@@ -105,13 +152,16 @@ export function faultEffects(
   const events = (wanted: string) => result.events.filter(({ kind }) => kind === wanted);
   // The end of the run kills each node once more, but does not start it again.
   const restarts = Math.max(0, events("starts").length - result.nodes.length);
+  const touched = (wanted: Touch["by"]): number => result.touches?.filter(({ by }) => by === wanted).length ?? 0;
   const seesMessages = result.hasNetwork !== true;
   const lies = flights.filter(({ meant, lost }) => meant !== undefined || lost === "silent sender");
   const unflushed = result.diskStops?.reduce((sum, stop) => sum + stop.unflushed, 0);
   return {
     ...(seesMessages &&
-      has("partition", "one-way") && { messagesLostAtCuts: flights.filter(({ lost }) => lost === "cut").length }),
-    ...(seesMessages && has("noise") && { messagesDuringNoise: flights.filter(isInNoise).length }),
+      has("partition", "one-way") && {
+        messagesLostAtCuts: flights.filter(({ lost }) => lost === "cut").length + touched("cut"),
+      }),
+    ...(seesMessages && has("noise") && { messagesDuringNoise: flights.filter(isInNoise).length + touched("noise") }),
     ...(has("lie") && { messagesFalsified: lies.length }),
     ...(has("crash", "power-cut") && { processesKilled: restarts }),
     ...(has("pause") && { processesPaused: events("pauses").length }),

@@ -17,6 +17,7 @@ import { linearizableStore } from "../plan/workloads/registers.ts";
 import { settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeAnswers, spanOf } from "./answers.ts";
+import { doubtEarlierState } from "./earlier-state.ts";
 import { judgeFailure } from "./failure.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";
@@ -88,7 +89,9 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
   const isRead = calls.some(({ isFinal, node }) => isFinal && result.recovery?.answering.includes(node));
   const losses = isRead ? demands.workload.losses?.(calls) : undefined;
-  const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls, losses)];
+  const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls, losses)].map((each) =>
+    doubtEarlierState(each, result, demands.workload),
+  );
   if (isWhole && demands.isOfSeries !== true) promises.push(...judgeFaults(demands, result));
   if (unended !== "") promises.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
   const verdict = worstOf(promises) ?? (interrupted ? "unknown" : "valid");

@@ -80,6 +80,11 @@ export class Traffic {
     else this.#withheld.delete(`${from} ${to}`);
   }
 
+  /** Whether neither a cut nor a withheld direction separates two nodes. */
+  reaches(from: string, to: string): boolean {
+    return this.#world.reaches(from, to) && !this.#withheld.has(`${from} ${to}`);
+  }
+
   fromClient(flight: Flight): void {
     if (!this.#holdUntilReady(flight)) this.#world.travel(flight);
   }

@@ -80,10 +80,11 @@ function requestRealTime(activity) {
  * The same, for a socket that is not simulated.
  *
  * @param {string} [how] Continues "the program uses the network".
+ * @param {{ host: string, port?: number }} [destination] The server outside the test, or the path of its Unix socket.
  */
-function requestRealNetwork(how) {
+function requestRealNetwork(how, destination) {
   const obstacle = `the program uses the network${how === undefined ? "" : ` ${how}`}`;
-  send({ type: "turns", obstacle, usesNetwork: true });
+  send({ type: "turns", obstacle, usesNetwork: true, ...destination });
 }
 
 /**

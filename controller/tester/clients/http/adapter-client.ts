@@ -16,17 +16,22 @@ import {
 } from "./exchange.ts";
 
 /** Where a server listens. `authority` is its address for the header `Host`. */
-export type Endpoint = { readonly host: string; readonly port: number; readonly authority: string };
+export type Endpoint = {
+  readonly host: string;
+  readonly port: number;
+  readonly authority: string;
+  readonly localAddress?: string | undefined;
+};
 
 /**
  * Resolves with the answer to the client, however long that takes. Each request has a connection of its own, since a failure
  * on a reused one would not show whether the request has arrived.
  */
-export function sendRequest(request: HttpRequest, { host, port, authority }: Endpoint): Promise<Body> {
+export function sendRequest(request: HttpRequest, { authority, ...ends }: Endpoint): Promise<Body> {
   const { method, target: path, headers, content } = encodeRequest(request, authority);
   return new Promise((resolve) => {
     let isConnected = false;
-    const outgoing = openRequest({ host, port, method, path, headers, agent: false, maxHeaderSize: responseBytesMax });
+    const outgoing = openRequest({ ...ends, method, path, headers, agent: false, maxHeaderSize: responseBytesMax });
     const end = (answer: Body): void => {
       resolve(answer);
       outgoing.destroy();

@@ -1,10 +1,11 @@
 /** The server's process, as a child of the adapter. Each ends with the other. */
 
+import { isIPv4 } from "node:net";
 import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { spawn } from "cross-spawn";
 import { type NodeAddress, serverVariables } from "../../programs/addresses.ts";
-import { listeningHost, loopbackHosts } from "../../programs/local-ports.ts";
+import { listeningHost, loopbackHosts, ownSource } from "../../programs/local-ports.ts";
 import type { Endpoint } from "./adapter-client.ts";
 
 const pollMs = 10;
@@ -22,8 +23,9 @@ export async function startServer(
   if (own === undefined) throw new Error(`The adapter has no address for ${node}.`);
   const { port } = own;
   const hosts = [...new Set([...loopbackHosts, own.host])];
+  const source = own.forwarders === undefined ? undefined : ownSource;
   // After a crash, the previous server may still be dying, and must not pass for the new one.
-  while ((await listeningHost(port, hosts)) !== null) await sleep(pollMs);
+  while ((await listeningHost(port, hosts, source)) !== null) await sleep(pollMs);
 
   const env = { ...process.env, ...serverVariables(node, addresses) };
   // It stays in the adapter's process group, which the bench signals. Its input stays open, since some tools exit at its end.
@@ -36,8 +38,9 @@ export async function startServer(
   process.once("exit", () => server.kill("SIGKILL"));
 
   for (;;) {
-    const host = await listeningHost(port, hosts);
-    if (host !== null) return { host, port, authority: `${own.host}:${port}` };
+    const host = await listeningHost(port, hosts, source);
+    if (host !== null)
+      return { host, port, authority: `${own.host}:${port}`, localAddress: isIPv4(host) ? source : undefined };
     await sleep(pollMs);
   }
 }

@@ -3,7 +3,7 @@ import type { Body } from "../../../../device/node/message.ts";
 import { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { type HttpRequest, httpTypeOf } from "../../../check/workloads/http-calls.ts";
 import type { NodeFailure } from "../../programs/failures.ts";
-import { isListening } from "../../programs/local-ports.ts";
+import { isListening, localAddresses } from "../../programs/local-ports.ts";
 import { ProcessHost } from "../../programs/process/host.ts";
 import { Supervisor } from "../../programs/process/supervisor.ts";
 import { withAdapter } from "./adapter.ts";
@@ -46,7 +46,7 @@ async function withServer(work: (server: Server) => Promise<void>): Promise<void
     const { in_reply_to: id, ...answer } = JSON.parse(line).body;
     waiting[id]?.(answer);
   };
-  await withAdapter(command, ["n0"], cleanup, async (adapter) => {
+  await withAdapter(command, await localAddresses(["n0"]), cleanup, async (adapter) => {
     let onFailure = (_: NodeFailure): void => undefined;
     const failure = new Promise<NodeFailure>((resolve) => {
       onFailure = resolve;
@@ -116,7 +116,7 @@ test("given a server that never listens, then its failure names PORT, and not th
   const tools = { log: { follow: () => undefined }, cleanup, nextMessageId: () => 1, startAllowance };
   const start = { id: "n0", ids: ["n0"], seed: 1, saved: null, atMs: 0 };
   const ignore = () => undefined;
-  const failure = await withAdapter(command, ["n0"], cleanup, (adapter) => {
+  const failure = await withAdapter(command, await localAddresses(["n0"]), cleanup, (adapter) => {
     return new Promise<Error>((onFailure) => {
       const listener = { onFailure, onReady: ignore, onMessage: ignore, onAnswer: ignore };
       new ProcessHost(start, adapter, false, tools, listener).turn({ atMs: 0, clockMs: 0, message: null }, ignore);

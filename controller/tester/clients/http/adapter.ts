@@ -6,8 +6,8 @@ import { join } from "node:path";
 import { bundle, ownModule } from "../../../base/child/bundle.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
+import type { NodeAddress } from "../../programs/addresses.ts";
 import type { ProgramCommand } from "../../programs/command.ts";
-import { localAddresses } from "../../programs/local-ports.ts";
 
 /** The name of the adapter's file. Its arguments are the nodes' addresses as JSON, and then the server's command. */
 const adapterFile = "http-adapter.cjs";
@@ -17,14 +17,14 @@ export function bundleAdapter(): Promise<string> {
   return bundle({ entryPoints: [ownModule("./adapter-main", import.meta.url)], format: "cjs", banner: {} });
 }
 
-/** Calls `work` with a command that runs the server behind the adapter, on a port of this machine for each node. */
+/** Calls `work` with a command that runs the server behind the adapter, at these addresses of this machine. */
 export async function withAdapter<Result>(
   command: ProgramCommand,
-  nodes: readonly string[],
+  addresses: readonly NodeAddress[],
   cleanup: CleanupProcess,
   work: (command: ProgramCommand) => Promise<Result>,
 ): Promise<Result> {
-  const [text, addresses] = await Promise.all([bundleAdapter(), localAddresses(nodes)]);
+  const text = await bundleAdapter();
   const temporary = mkdtempSync(join(tmpdir(), "adrift-adapter-"));
   cleanup.remove(temporary);
   try {

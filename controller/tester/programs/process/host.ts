@@ -15,7 +15,7 @@ import type { ProgramCommand } from "../command.ts";
 import { EndlessTurn, NodeFailure, OutsideWorld, obstacleIn } from "../failures.ts";
 import type { HostListener } from "../host-listener.ts";
 import { parseFileCall } from "./file-call.ts";
-import { findBypasses, findOpenFiles, type OpenFile } from "./open-resources.ts";
+import { findFileBypasses, findOpenFiles, findSocketBypasses, type OpenFile } from "./open-resources.ts";
 import { parseMessage } from "./parse-message.ts";
 import { Supervisor } from "./supervisor.ts";
 import { type Allowance, forStart, forTurn, lateServer, lateStart, lateTurn, type Overrun } from "./time-limit.ts";
@@ -43,6 +43,10 @@ export type HostTools = {
   readonly hasFaults?: boolean;
   /** Called before the program is killed, with the files that it has open outside its own folders. */
   readonly onOpenFiles?: (files: readonly OpenFile[]) => void;
+  /** Called before a program is killed whose sockets are not simulated. */
+  readonly onKill?: (pids: readonly number[]) => void;
+  /** Whether the caller looks for the bypasses of real sockets, since some of those lead to forwarders. */
+  readonly hasForwarders?: boolean;
   /** Whether the start and the turns have no time limit, as needed for debugging. */
   readonly isPatient?: boolean;
 };
@@ -117,6 +121,11 @@ export class ProcessHost implements Host {
     });
   }
 
+  /** See `Supervisor.pids`. */
+  get pids(): readonly number[] {
+    return this.#process.pids;
+  }
+
   turn({ atMs, clockMs, message }: TurnInput, done: (outcome: Turn | Death) => void): void {
     if (this.#isStopped) {
       done({ messages: [], wakeMs: null });
@@ -169,8 +178,10 @@ export class ProcessHost implements Host {
       [environment["ADRIFT_DATA"], copy?.top].flatMap((folder) => folder ?? []),
     );
     this.#tools.onOpenFiles?.(files);
-    if (this.#tools.hasFaults === true)
-      for (const way of findBypasses(pids, files, this.#isPreloaded)) this.#noteBypass(way);
+    if (!this.#isPreloaded) this.#tools.onKill?.(pids);
+    if (this.#tools.hasFaults !== true) return;
+    const ofSockets = this.#tools.hasForwarders === true ? [] : findSocketBypasses(pids);
+    for (const way of [...ofSockets, ...findFileBypasses(files, this.#isPreloaded)]) this.#noteBypass(way);
   }
 
   #setLimit(begun: BegunTurn): void {

@@ -3,11 +3,9 @@
 import { constants, readdirSync, readFileSync, readlinkSync, statSync } from "node:fs";
 import { isWithin, orElse } from "../../../base/file-system.ts";
 import type { BypassWay } from "../bypass.ts";
+import { internetSockets, namedSockets } from "./socket-table.ts";
 
 const { O_APPEND, O_RDWR, O_WRONLY } = constants;
-
-/** A line of `/proc/net/tcp` or one of its siblings. */
-type InternetSocket = { readonly ports: readonly string[]; readonly isListening: boolean; readonly inode: string };
 
 /** A file that a program has open. `appends` if it writes only at the end, as to a log. */
 export type OpenFile = {
@@ -20,22 +18,29 @@ export type OpenFile = {
 type Descriptor = { readonly pid: number; readonly descriptor: string; readonly target: string };
 
 /**
- * @param pids All processes of the program.
  * @param files The result of `findOpenFiles`.
  * @param isJournaled Whether the preload records if the program reads a file to which it appends.
  */
-export function findBypasses(
-  pids: readonly number[],
-  files: readonly OpenFile[],
-  isJournaled: boolean,
-): readonly BypassWay[] {
-  const inodes = new Set(descriptorsOf(pids).flatMap(({ target }) => /^socket:\[(\d+)]$/.exec(target)?.[1] ?? []));
+export function findFileBypasses(files: readonly OpenFile[], isJournaled: boolean): readonly BypassWay[] {
   const database = files.find(({ reads, writes, appends }) => reads && writes && !(appends && isJournaled));
-  const sockets = inodes.size === 0 ? null : socketUse(`/proc/${pids[0]}/net`, inodes);
-  return [
-    ...(sockets === null ? [] : [{ way: sockets }]),
-    ...(database === undefined ? [] : [{ way: "outside files", file: database.path } as const]),
-  ];
+  return database === undefined ? [] : [{ way: "outside files", file: database.path }];
+}
+
+/** For a program without forwarders. The test's clients use no sockets, so a connection to a node's port comes from another node. */
+export function findSocketBypasses(pids: readonly number[]): readonly BypassWay[] {
+  const inodes = socketInodesOf(pids);
+  if (inodes.size === 0) return [];
+  const tcp = internetSockets("tcp", pids[0]);
+  const own = [...tcp, ...internetSockets("udp", pids[0])].filter(({ inode }) => inodes.has(inode));
+  const served = new Set(own.flatMap(({ isListening, local }) => (isListening ? local.port : [])));
+  if (tcp.some(({ isListening, local, remote }) => !isListening && (served.has(local.port) || served.has(remote.port))))
+    return [{ way: "connections" }];
+  return own.length > 0 || namedSockets(pids[0]).some(({ inode }) => inodes.has(inode)) ? [{ way: "sockets" }] : [];
+}
+
+/** The sockets of any kind that these processes have open. */
+export function socketInodesOf(pids: readonly number[]): ReadonlySet<string> {
+  return new Set(descriptorsOf(pids).flatMap(({ target }) => /^socket:\[(\d+)]$/.exec(target)?.[1] ?? []));
 }
 
 /** The regular files that these processes have open outside some folders. A temporary file has no name. */
@@ -59,32 +64,6 @@ function descriptorsOf(pids: readonly number[]): readonly Descriptor[] {
         target: orElse(() => readlinkSync(`/proc/${pid}/fd/${descriptor}`), ""),
       })),
   );
-}
-
-/** The test's clients use no sockets, so a connection to a node's port comes from another node. Linux lists it for a minute after its end. */
-function socketUse(folder: string, inodes: ReadonlySet<string>): "connections" | "sockets" | null {
-  const tcp = ["tcp", "tcp6"].flatMap((table) => internetSockets(`${folder}/${table}`));
-  const udp = ["udp", "udp6"].flatMap((table) => internetSockets(`${folder}/${table}`));
-  const own = [...tcp, ...udp].filter(({ inode }) => inodes.has(inode));
-  const served = new Set(own.flatMap(({ isListening, ports }) => (isListening ? ports.slice(0, 1) : [])));
-  if (tcp.some(({ isListening, ports }) => !isListening && ports.some((port) => served.has(port))))
-    return "connections";
-  // The launcher tsx talks to its child through a named socket.
-  const named = rowsOf(`${folder}/unix`).filter(([, , , , , , , path = ""]) => path !== "" && !/\/tsx-/.test(path));
-  return own.length > 0 || named.some(([, , , , , , inode = ""]) => inodes.has(inode)) ? "sockets" : null;
-}
-
-function internetSockets(table: string): readonly InternetSocket[] {
-  return rowsOf(table).map(([, local = "", remote = "", state, , , , , , inode = ""]) => ({
-    ports: [local.slice(-4), remote.slice(-4)],
-    isListening: state === "0A",
-    inode,
-  }));
-}
-
-function rowsOf(table: string): readonly (readonly string[])[] {
-  const [_header, ...lines] = orElse(() => readFileSync(table, "latin1").trim().split("\n"), []);
-  return lines.map((line) => line.trim().split(/\s+/));
 }
 
 function accessOf({ pid, descriptor }: Descriptor): Omit<OpenFile, "path"> {

@@ -46,12 +46,21 @@ const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
 /** How long the pipes may stay open after the exit. A process that has left the group may hold them forever. */
 const closeMsMax = 1_000;
 
+/** For each program that was killed: resolves when none of its processes holds its pipes any more. */
+const dying = new Set<Promise<unknown>>();
+
+/** Resolves when all programs that this process has killed are gone. */
+export async function killedProgramsEnded(): Promise<void> {
+  await Promise.all(dying);
+}
+
 /** Runs a program in its own process group, so that everything that it starts ends with it. */
 export class Supervisor {
   /** While a fault keeps the program from working, its time limits stand still. */
   isHeldUp = false;
   readonly #name: string;
   readonly #child: ChildProcess;
+  readonly #closed: Promise<unknown>;
   /** `null` for a server, whose messages share a stream with its log. */
   readonly #messages: Readable | null;
   readonly #wrappers: number;
@@ -102,6 +111,7 @@ export class Supervisor {
     // Unlike Node's `spawn`, this one also starts `.cmd` files and scripts with `#!` on Windows.
     const child = spawn(file, args, { cwd: folder, env, stdio, ...platform.ownGroup });
     this.#child = child;
+    this.#closed = new Promise((resolve) => child.once("close", resolve));
     if (child.pid !== undefined) cleanup.watch(child.pid);
     const read = (text: string) => this.#read(text);
     const serverLog = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout, read) : null;
@@ -172,6 +182,8 @@ export class Supervisor {
     platform.killGroup(this.#child);
     for (const daemon of daemons) orElse(() => process.kill(daemon, "SIGKILL"), false);
     if (pid !== undefined) this.#cleanup.forget(pid);
+    dying.add(this.#closed);
+    void this.#closed.then(() => dying.delete(this.#closed));
     stdin?.destroy();
     this.#messages?.destroy();
     // The log still needs the last lines.

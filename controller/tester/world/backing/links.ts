@@ -8,6 +8,9 @@ export type LinkDirection = "incoming" | "outgoing";
 /** The actions that concern backing services. */
 export type BackingAction = Extract<BenchAction, { readonly kind: "setBackingLoss" | "setResets" | "setFailover" }>;
 
+/** The share of replies that a `reset` replaces. With more, a client would hardly get through its handshake. */
+export const resetChance = [1, 4] as const;
+
 /** The links of one run. All are whole at first. */
 export class BackingLinks {
   /** Whether the board that led the built-in services at the start of this fault must be down. */

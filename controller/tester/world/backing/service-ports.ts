@@ -7,7 +7,7 @@ import type { Conversation } from "../sockets/conversation.ts";
 import { bytesOf, dataOf } from "../sockets/payload.ts";
 import { TcpEndpoint } from "../sockets/tcp-endpoint.ts";
 import type { Wire } from "../sockets/wire.ts";
-import type { BackingLinks } from "./links.ts";
+import { type BackingLinks, resetChance } from "./links.ts";
 import type { BackingServices } from "./services.ts";
 
 /** What the ports need of their run. */
@@ -25,9 +25,6 @@ export type Caller = {
   readonly place: Place;
   readonly conversation: Conversation;
 };
-
-/** The share of replies that a `reset` replaces. With more, a client would hardly get through its handshake. */
-const resetChance = [1, 4] as const;
 
 /** The ports of one run. */
 export class ServicePorts {

@@ -32,6 +32,11 @@ export class Executor {
     this.#observers.push(observer);
   }
 
+  /** See `Traffic.reaches`. */
+  reaches(from: string, to: string): boolean {
+    return this.#traffic.reaches(from, to);
+  }
+
   /** @param planUs The time since the clients began. */
   carryOut(action: BenchAction, planUs = 0): void {
     this.#apply(action, planUs);

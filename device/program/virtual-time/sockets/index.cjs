@@ -38,7 +38,7 @@ function watchOtherSockets() {
       const path = args.find((each) => typeof each === "string");
       // The launcher tsx talks to its child through such a socket.
       if (/[\\/]tsx-/.test(path ?? "")) return original(...args);
-      requestRealNetwork(`through the Unix socket ${path}`);
+      requestRealNetwork(`through the Unix socket ${path}`, name === "connect" ? { host: String(path) } : undefined);
       return 0;
     });
   }

@@ -73,7 +73,7 @@ class Ports {
       isLoopback(address) ? each.isOnLoopback && each.port === port : each.address === address,
     );
     if (service !== undefined) return { address: service.address, port };
-    requestRealNetwork(`outside the test (${given}, port ${port})`);
+    requestRealNetwork(`outside the test (${given}, port ${port})`, { host: given, port });
     return null;
   }
 }

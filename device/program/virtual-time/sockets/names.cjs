@@ -62,7 +62,7 @@ function answer(request, ...results) {
 
 /** @type {(name: string) => number} The lookup gets no answer, since the bench kills this process. */
 function leave(name) {
-  requestRealNetwork(`outside the test (${name})`);
+  requestRealNetwork(`outside the test (${name})`, { host: name });
   return 0;
 }
 

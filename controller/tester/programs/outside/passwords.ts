@@ -1,0 +1,9 @@
+/** Keeps the passwords of addresses out of messages and stored files. */
+
+const inUrl = /(:\/\/[^\s:@/]*:)(?!\$)[^\s@]+(?=@)/g;
+const asSetting = /(password\s*=\s*)(?!["']?\$)(?:'[^']*'|"[^"]*"|[^\s&;'"]+)/gi;
+
+/** Replaces the password in each URL, and after each `password=`. One that a shell would take from a variable stays. */
+export function withoutPasswords(text: string): string {
+  return text.replaceAll(inUrl, "$1***").replaceAll(asSetting, "$1***");
+}

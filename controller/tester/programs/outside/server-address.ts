@@ -1,0 +1,130 @@
+/** The address of a server in an environment variable: a URL, `host:port`, or a connection string of libpq. */
+
+import type { Endpoint } from "../../../bench/local/link.ts";
+
+/** The servers that a text names. */
+export type ServerAddress = {
+  readonly servers: readonly Endpoint[];
+  /** The same text, with another endpoint in place of each server. */
+  withServers(others: readonly Endpoint[]): string;
+};
+
+/** Its message ends a sentence about the variable. It never quotes the text, which may have a password. */
+export class BadAddress extends Error {}
+
+/** The usual ports of databases and brokers, by the schemes of their URLs. */
+export const databasePorts: ReadonlyMap<string, number> = new Map(
+  Object.entries({
+    "postgres postgresql postgis": 5432,
+    "mysql mysql2 mariadb": 3306,
+    "redis rediss valkey valkeys": 6379,
+    "sqlserver mssql": 1433,
+    "bolt neo4j": 7687,
+    "memcache memcached": 11_211,
+    "zk zookeeper": 2181,
+    cockroachdb: 26_257,
+    mongodb: 27_017,
+    cassandra: 9042,
+    kafka: 9092,
+    nats: 4222,
+    amqp: 5672,
+    amqps: 5671,
+    mqtt: 1883,
+    mqtts: 8883,
+  }).flatMap(([schemes, port]) => schemes.split(" ").map((scheme) => [scheme, port] as const)),
+);
+const usualPorts = new Map([...databasePorts, ["http", 80], ["ws", 80], ["https", 443], ["wss", 443]]);
+
+const forms = 'It must be a URL such as postgres://user@localhost:5432/db, or host:port, or "host=… port=…"';
+const unixSocket = "names a Unix socket, but a forwarder needs TCP. Give a host and a port";
+
+/** The part before the hosts, with its scheme; the hosts; and the rest. Go's driver for MySQL puts the host in `tcp(…)`. */
+const url = /^((?:([a-z][\w+.:-]*):\/\/)?(?:[^/?#]*@)?(?:tcp\()?)([^/?#;)]*)(.*)$/is;
+const hostAndPort = /^(?:\[([\da-f:.]+)]|([\w.-]+))(?::(\d{1,5}))?$/i;
+const keywordPair = /\s*(\w+)\s*=\s*('(?:\\.|[^'\\])*'|(?:\\.|[^\s'\\])*)/gy;
+
+/** @param environment libpq takes a missing port from there. @throws {BadAddress} */
+export function parseServerAddress(text: string, environment: NodeJS.ProcessEnv = {}): ServerAddress {
+  if (/^\s*\w+\s*=/.test(text)) return parseKeywords(text.trim(), environment);
+  const parts = text
+    .trim()
+    .split(/,(?=[a-z][\w+.-]*:\/\/)/i)
+    .map((part) => parseUrl(part, environment));
+  return {
+    servers: parts.flatMap(({ servers }) => servers),
+    withServers(others) {
+      const left = [...others];
+      return parts.map((part) => part.withServers(left.splice(0, part.servers.length))).join();
+    },
+  };
+}
+
+/** `host:port`, with brackets for IPv6. */
+export function addressText({ host, port }: Endpoint): string {
+  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+}
+
+function parseUrl(text: string, environment: NodeJS.ProcessEnv): ServerAddress {
+  const [, before = "", scheme = "", hosts = "", rest = ""] = url.exec(text) ?? [];
+  // As in `jdbc:postgresql`, or `postgresql+psycopg`.
+  const schemes = scheme.toLowerCase().split(/[+:]/);
+  if (
+    schemes.includes("unix") ||
+    /^(\/|%2f|unix[(:])/i.test(hosts || text) ||
+    /[?&](host|(unix_)?socket\w*)=(\/|%2f)/i.test(rest)
+  )
+    throw new BadAddress(unixSocket);
+  if (schemes.includes("srv"))
+    throw new BadAddress("leaves its hosts to a lookup in DNS. List them, each with its port");
+  if (/[?&](host|hostaddr|port)=/.test(rest))
+    throw new BadAddress(
+      "has a host or a port in its query. Put them before the path, as in postgres://localhost:5432/db",
+    );
+  // Otherwise a part of the password would pass for the host.
+  if (/^[^=]*@/.test(rest))
+    throw new BadAddress("has an @ after its host. Percent-encode the characters / ? # in a password");
+  const usual = schemes.map((each) => usualPorts.get(each)).find((port) => port !== undefined);
+  const port = usual === databasePorts.get("postgres") ? postgresPort(environment) : usual;
+  const servers = hosts.split(",").map((each) => {
+    const [isMatch, ipv6, name, given] = hostAndPort.exec(each.trim()) ?? [];
+    if (isMatch === undefined) throw new BadAddress(`names no host. ${forms}`);
+    return endpointOf(ipv6 ?? name ?? "", given ?? port);
+  });
+  return { servers, withServers: (others) => `${before}${others.map(addressText).join()}${rest}` };
+}
+
+function parseKeywords(text: string, environment: NodeJS.ProcessEnv): ServerAddress {
+  const pairs = Array.from(text.matchAll(keywordPair), ([whole, key = "", value = ""]) => ({ whole, key, value }));
+  if (pairs.map(({ whole }) => whole).join("") !== text) throw new BadAddress(`cannot be read. ${forms}`);
+  const listOf = (wanted: string) =>
+    pairs
+      .findLast(({ key }) => key === wanted)
+      ?.value.replace(/^'|'$/g, "")
+      .split(",");
+  // With `hostaddr`, `host` is only the name in the certificate.
+  const hostKey = listOf("hostaddr") === undefined ? "host" : "hostaddr";
+  const [hosts = [""], ports = []] = [listOf(hostKey), listOf("port")];
+  const servers = hosts.map((host, place) => {
+    if (/^[/@]/.test(host)) throw new BadAddress(unixSocket);
+    if (!/^[\w.:-]+$/.test(host)) throw new BadAddress(`names no host. ${forms}`);
+    return endpointOf(host, ports[ports.length === 1 ? 0 : place] || postgresPort(environment));
+  });
+  const kept = pairs.filter(({ key }) => key !== hostKey && key !== "port").map(({ whole }) => whole.trim());
+  const listed = (others: readonly Endpoint[], field: keyof Endpoint) => others.map((each) => each[field]).join();
+  return {
+    servers,
+    withServers: (others) =>
+      [`${hostKey}=${listed(others, "host")}`, `port=${listed(others, "port")}`, ...kept].join(" "),
+  };
+}
+
+function postgresPort({ PGPORT: port }: NodeJS.ProcessEnv): string | number | undefined {
+  return port || databasePorts.get("postgres");
+}
+
+function endpointOf(host: string, given: string | number | undefined): Endpoint {
+  if (given === undefined) throw new BadAddress(`names no port. ${forms}`);
+  const port = Number(given);
+  if (Number.isInteger(port) && port >= 1 && port <= 65_535) return { host, port };
+  throw new BadAddress("has a port that is not a number from 1 to 65535");
+}

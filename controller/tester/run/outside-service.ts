@@ -1,0 +1,71 @@
+/** The user's own servers as the backing service of a run. */
+
+import { once } from "node:events";
+import { connect } from "node:net";
+import { errorCode } from "../../../device/errors.ts";
+import { BenchFailure } from "../../base/bench.ts";
+import type { EndName, Endpoint } from "../../bench/local/link.ts";
+import { addressText } from "../programs/outside/server-address.ts";
+import type { OutsideVariable } from "../programs/outside/variables.ts";
+import type { RealService, StartRealService } from "./real-service.ts";
+import type { RecordedRun } from "./result.ts";
+
+const connectMsMax = 10_000;
+/** The first bytes of a handshake of TLS. */
+const tlsHandshake = Buffer.of(0x16, 0x03);
+
+/** Each node gets the variable with a forwarder of its own in place of each server. */
+export function outsideService(variable: OutsideVariable): StartRealService {
+  return async ({ bench }, forward): Promise<RealService> => {
+    await requireReachable(variable);
+    const seen: { isUsed: boolean; renamedForTls: string | null } = { isUsed: false, renamedForTls: null };
+    const forwardTo = async (server: Endpoint, node: string): Promise<Endpoint> => {
+      // A certificate may be for this name.
+      const host = server.host === "localhost" ? server.host : "127.0.0.1";
+      const tap = (from: EndName, bytes: Buffer): void => {
+        seen.isUsed = true;
+        if (from === "near" && host !== server.host && tlsHandshake.equals(bytes.subarray(0, 2)))
+          seen.renamedForTls = server.host;
+      };
+      return { host, port: await forward(node, () => ({ ...server, tap })) };
+    };
+    const texts = new Map<string, string>();
+    for (const { name: node } of bench.boards)
+      texts.set(node, variable.withServers(await Promise.all(variable.servers.map((each) => forwardTo(each, node)))));
+    return {
+      variablesOf: (node) => ({ [variable.name]: texts.get(node) ?? "" }),
+      amend: (result) => ({
+        ...result,
+        ...(seen.isUsed && { outsideServer: variable.name }),
+        ...(seen.renamedForTls !== null &&
+          hasNeverWorked(result) &&
+          tlsDoubt(variable.name, seen.renamedForTls, result)),
+      }),
+    };
+  };
+}
+
+function hasNeverWorked({ calls, interrupted }: RecordedRun): boolean {
+  return !interrupted && calls.every(({ outcome }) => outcome !== "ok");
+}
+
+function tlsDoubt(name: string, host: string, { failure }: RecordedRun): Pick<RecordedRun, "failure" | "benchFailure"> {
+  const benchFailure =
+    `${failure?.summary ?? failure?.message ?? "No request succeeded."} The nodes use TLS, and their ${name} has 127.0.0.1 in place of ${host}, which ` +
+    "the certificate may not cover. Give the client the server's name, as with servername, or test without TLS.";
+  return { failure: null, benchFailure };
+}
+
+/** A forwarder accepts a connection before it has one to the server, so a node could not report a wrong address clearly. */
+async function requireReachable({ name, servers }: OutsideVariable): Promise<void> {
+  const reach = async (server: Endpoint): Promise<void> => {
+    const socket = connect(server);
+    await once(socket, "connect", { signal: AbortSignal.timeout(connectMsMax) }).finally(() => socket.destroy());
+  };
+  await Promise.any(servers.map(reach)).catch(({ errors: [first] }: AggregateError) => {
+    const why = errorCode(first) === "ABORT_ERR" ? "ETIMEDOUT" : errorCode(first);
+    throw new BenchFailure(
+      `--outside: no server accepts connections at ${servers.map(addressText).join(", ")} (${why}). Start it, or correct ${name}.`,
+    );
+  });
+}

@@ -1,0 +1,168 @@
+/** Joins the real sockets of processes to a run: its forwarders and services, and what they mean for the verdict. */
+
+import { isLoopback } from "../../../device/broker/loopback.ts";
+import type { RunSettings } from "../plan/settings.ts";
+import type { NodeAddress } from "../programs/addresses.ts";
+import type { Bypass } from "../programs/bypass.ts";
+import type { OutsideWorld } from "../programs/failures.ts";
+import { addressText } from "../programs/outside/server-address.ts";
+import { likelyDatabasePorts } from "../programs/outside/variables.ts";
+import { type Conditions, Forwarders } from "../world/forwarders/forwarders.ts";
+import { PeerPaths } from "../world/forwarders/peer-paths.ts";
+import { SocketWatch } from "../world/forwarders/socket-watch.ts";
+import type { RealService, StartRealService } from "./real-service.ts";
+import type { RecordedRun } from "./result.ts";
+
+/** What a program has in real time. */
+export type RealSetup = {
+  /** The nodes share this machine's ports. */
+  readonly addresses: readonly NodeAddress[];
+  /** Why faults cannot reach these addresses, as the end of a sentence. Missing if they have forwarders, or need none. */
+  readonly whyDirect: string | undefined;
+  readonly services: readonly StartRealService[];
+  /** Why the program has left virtual time. */
+  readonly cause: OutsideWorld;
+};
+
+/** A look takes tens of milliseconds. */
+const lookEveryMs = 2_000;
+/** Linux lists a connection for this long after its end. */
+const listedUs = 60_000_000;
+
+/** The real network of one run. In virtual time, it only watches for servers outside the test. */
+export class RealNetwork {
+  readonly #settings: RunSettings;
+  readonly #setup: Partial<RealSetup>;
+  readonly #forwarders: Forwarders;
+  readonly #peers: PeerPaths;
+  readonly #watch: SocketWatch;
+  readonly #services: RealService[] = [];
+  /** The processes of the nodes that are alive. */
+  readonly #alive = new Map<string, () => readonly number[]>();
+  #looks: NodeJS.Timeout | undefined;
+  #doubt: string | null = null;
+
+  /** Opens the forwarders, and starts the services. Call `close` afterwards. */
+  static async open(settings: RunSettings, setup: Partial<RealSetup>): Promise<RealNetwork> {
+    const network = new RealNetwork(settings, setup);
+    await network.#open().catch(async (error: unknown) => {
+      await network.close();
+      throw error;
+    });
+    return network;
+  }
+
+  private constructor(settings: RunSettings, setup: Partial<RealSetup>) {
+    const { addresses = [] } = setup;
+    this.#settings = settings;
+    this.#setup = setup;
+    this.#forwarders = new Forwarders(settings);
+    this.#peers = new PeerPaths(addresses, settings.workload.http !== undefined);
+    this.#watch = new SocketWatch(addresses);
+  }
+
+  async #open(): Promise<void> {
+    await this.#peers.open(this.#forwarders);
+    for (const start of this.#setup.services ?? [])
+      this.#services.push(await start(this.#settings, (node, upstream) => this.#forwarders.toService(node, upstream)));
+    const look = () => this.#watch.look(Array.from(this.#alive, ([node, pids]) => [node, pids()]));
+    if (this.#settings.isRealTime) this.#looks = setInterval(look, lookEveryMs);
+  }
+
+  /** The addresses of the services, for one node. */
+  variablesOf(node: string): Readonly<Record<string, string>> {
+    return Object.fromEntries(this.#services.flatMap((service) => Object.entries(service.variablesOf(node))));
+  }
+
+  noteStart(node: string, pids: () => readonly number[]): void {
+    this.#alive.set(node, pids);
+    this.#peers.setState(node, "starting");
+  }
+
+  noteReady(node: string): void {
+    this.#peers.setState(node, "serving");
+  }
+
+  /** Call it while the processes are still alive. */
+  noteKill(node: string, pids: readonly number[]): void {
+    this.#watch.look([[node, pids]]);
+    this.#alive.delete(node);
+    this.#peers.setState(node, "down");
+  }
+
+  /** See `Forwarders.follow`. */
+  follow(conditions: Conditions, nowUs: () => number): void {
+    this.#forwarders.follow(conditions, nowUs);
+    for (const service of this.#services) service.followFaults?.(conditions.backingLinks);
+  }
+
+  async close(): Promise<void> {
+    clearInterval(this.#looks);
+    await Promise.all([this.#peers.close(), this.#forwarders.close()]);
+    const doubts = await Promise.all(this.#services.map((service) => service.stop?.()));
+    this.#doubt = doubts.find((doubt) => typeof doubt === "string") ?? null;
+  }
+
+  /** Adds to the result of a run what this network has seen. Call it after `close`. */
+  complete(recorded: RecordedRun): RecordedRun {
+    const servers = this.#otherServers(recorded);
+    const outsideServer = servers[0]?.address ?? this.#findUnseenServer(recorded);
+    const own: RecordedRun = {
+      ...recorded,
+      ...(outsideServer !== undefined && { outsideServer }),
+      ...(this.#settings.isRealTime && this.#hasSockets && this.#reachOf(recorded, servers)),
+      ...(this.#doubt !== null && { failure: null, benchFailure: this.#doubt }),
+    };
+    return this.#services.reduce((result, service) => service.amend?.(result) ?? result, own);
+  }
+
+  get #hasSockets(): boolean {
+    const isExpected = this.#settings.workload.http !== undefined || this.#setup.cause?.usesNetwork === true;
+    return isExpected || this.#services.length > 0 || this.#forwarders.isUsed || this.#watch.hasSeenSockets;
+  }
+
+  #reachOf({ nodes, bypasses = [] }: RecordedRun, servers: readonly Bypass[]): Partial<RecordedRun> {
+    const { advertiser, carried } = this.#peers;
+    const [node = ""] = nodes;
+    const isForwarded = this.#setup.addresses?.some(({ forwarders }) => forwarders !== undefined) === true;
+    const between = isForwarded ? this.#bypassesOfForwarders() : [];
+    const reason = this.#setup.whyDirect;
+    const direct: readonly Bypass[] = reason === undefined ? [] : [{ node, way: "connections", reason }];
+    const usesPeers = carried.tcp || carried.udp || between.length > 0 || this.#watch.hasFurtherPorts;
+    const isBeyondLies = usesPeers || this.#settings.workload.http !== undefined;
+    const ofLies: readonly Bypass[] = isBeyondLies ? [{ node, way: "carried sockets" }] : [];
+    return {
+      touches: this.#forwarders.touches,
+      reachedBefore: this.#settings.reachedBefore ?? [],
+      bypasses: [...bypasses, ...direct, ...between, ...servers, ...ofLies],
+      ...(isForwarded && usesPeers && { forwardedPeers: { advertiser } }),
+    };
+  }
+
+  #bypassesOfForwarders(): readonly Bypass[] {
+    const { advertiser, carried } = this.#peers;
+    const seen = this.#watch.bypassesBetweenNodes(carried.udp && advertiser === null);
+    // Other systems do not show whether a peer uses the address that it was sent.
+    return advertiser === null || this.#watch.hasSeenSockets ? seen : [{ node: advertiser, way: "sockets" }];
+  }
+
+  /** With the one for which the program has left virtual time, since a look can miss a short connection. */
+  #otherServers({ nodes: [node = ""] }: RecordedRun): readonly Bypass[] {
+    const seen = this.#watch.otherServers(this.#forwarders.ports);
+    const { host, port } = this.#setup.cause?.destination ?? {};
+    if (host === undefined || (port !== undefined && isLoopback(host) && this.#watch.isServed(port))) return seen;
+    return [...seen, { node, way: "other server", address: port === undefined ? host : addressText({ host, port }) }];
+  }
+
+  /** A program that connects for each request is rarely seen with a connection, but leaves many that have ended. */
+  #findUnseenServer({ calls }: RecordedRun): string | undefined {
+    if (!this.#settings.isRealTime || this.#services.length > 0) return undefined;
+    const lastUs = calls.at(-1)?.invokedAtUs ?? 0;
+    const answers = calls.filter(
+      ({ outcome, invokedAtUs }) => outcome === "ok" && invokedAtUs > lastUs - listedUs,
+    ).length;
+    const ports = likelyDatabasePorts(process.env).filter((port) => !this.#watch.isServed(port));
+    const server = answers === 0 ? undefined : this.#watch.findBusyServer(ports, answers / 2);
+    return server && addressText(server);
+  }
+}

@@ -1,0 +1,24 @@
+/** The backing services of a run in real time, which each node reaches through forwarders of its own. */
+
+import type { Upstream } from "../../bench/local/link.ts";
+import type { RunSettings } from "../plan/settings.ts";
+import type { BackingLinks } from "../world/backing/links.ts";
+import type { RecordedRun } from "./result.ts";
+
+/** Opens a forwarder for one node, and returns its port on 127.0.0.1. `upstream` is asked for each connection; `null` resets it. */
+export type Forward = (node: string, upstream: () => Upstream | null) => Promise<number>;
+
+/** Starts a service for one run, before its nodes. */
+export type StartRealService = (settings: RunSettings, forward: Forward) => Promise<RealService>;
+
+/** A service during one run. */
+export type RealService = {
+  /** What a node gets in addition to its environment, or in place of it. */
+  variablesOf(node: string): Readonly<Record<string, string>>;
+  /** Called after each action of a fault. */
+  followFaults?(links: BackingLinks): void;
+  /** Called when the nodes are killed and the forwarders closed. Returns why the run can have no verdict, or `null`. */
+  stop?(): Promise<string | null>;
+  /** Adds to the result of the run, after `stop`. */
+  amend?(result: RecordedRun): RecordedRun;
+};
