@@ -18,8 +18,16 @@ import { runBeforeEach } from "./programs/outside/before-each.ts";
 import { readOutsideVariables } from "./programs/outside/variables.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import { measureBaseline, noFaults } from "./run/baseline-run.ts";
+import { withPorts } from "./run/discover-ports.ts";
 import type { RunWatcher } from "./run/driver.ts";
-import { type ExecuteRun, executeRun, type JournalWriter, type NodeProgram, type RunTools } from "./run/execute.ts";
+import {
+  type CommandProgram,
+  type ExecuteRun,
+  executeRun,
+  type JournalWriter,
+  type NodeProgram,
+  type RunTools,
+} from "./run/execute.ts";
 import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
@@ -62,8 +70,6 @@ export type ProgramOnBoards = {
   /** Starts the bench, does the work, and cleans up. */
   use<Result>(watcher: TestWatcher, work: (run: ExecuteRun) => Promise<Result>): Promise<Result>;
 };
-
-type CommandProgram = Extract<NodeProgram, { readonly kind: "command" }>;
 
 /** A program that has not yet been probed for whether it acts in turns. */
 export type NodeProgramGiven =
@@ -130,7 +136,9 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
     if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
       return await real(new OutsideWorld(withoutTurns[isServer ? "server" : "node"]));
     }
-    return await runHere(plan, { kind: "command", command, keepsTurns: true }, null, watcher, tools);
+    return await withPorts({ kind: "command", command, keepsTurns: true }, plan.settings, tools, (known) =>
+      runHere(plan, known, null, watcher, tools),
+    );
   } catch (error) {
     if (error instanceof NodeFailure)
       return withoutRecords(plan.demands, plan.firstSeed, { failure: error.toProgramFailure() });

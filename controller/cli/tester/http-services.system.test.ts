@@ -154,7 +154,7 @@ test("npm and tsx may start the server", async () => {
 });
 
 test.each([
-  ["on another port", server("200", "", "3000"), "", /n0 .*PORT/],
+  ["on a port that it has not chosen", server("200", "", "0"), "", /n0 .*PORT/],
   [
     "only on localhost",
     server(replicating("insist"), "", 'process.env.PORT, "localhost"'),

@@ -3,7 +3,7 @@
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
 import { predates, type RunSettings } from "../plan/settings.ts";
-import { type NodeAddress, simulatedVariables } from "./addresses.ts";
+import { addressVariables, type NodeAddress, simulatedVariables } from "./addresses.ts";
 import { serviceVariables } from "./service-hosts.ts";
 
 /** How to start a program. */
@@ -74,12 +74,21 @@ function optionsWithPreload(command: ProgramCommand): string {
   return `${options} --require ${JSON.stringify(command.preload ?? preload)}`.trim();
 }
 
-/** The command with an environment in which the sockets of Node.js programs in virtual time are simulated. */
+/**
+ * The command with an environment in which the sockets of Node.js programs in virtual time are simulated.
+ *
+ * @param fixed The addresses of servers that listen elsewhere. `PORT` stays the same, since they may derive their ports from it.
+ */
 export function withSimulatedNetwork(
   command: ProgramCommand,
   node: string,
   addresses: readonly NodeAddress[],
+  fixed: readonly NodeAddress[] = [],
 ): ProgramCommand {
-  const variables = simulatedVariables(node, addresses, command.isServer === true);
+  const actual = addresses.map((address) => fixed.find(({ name }) => name === address.name) ?? address);
+  const variables = {
+    ...simulatedVariables(node, addresses, command.isServer === true),
+    ...addressVariables(node, actual),
+  };
   return { ...command, environment: { ...command.environment, ...variables } };
 }

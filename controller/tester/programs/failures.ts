@@ -92,6 +92,13 @@ export class OutsideWorld extends Error {
   }
 }
 
+/** Thrown if a run needs to know which ports the nodes open. The test discovers them, and begins again. */
+export class UnknownPorts extends OutsideWorld {
+  constructor() {
+    super("the program chooses its own ports", true);
+  }
+}
+
 /** The program's request for real time in a line for the bench; `null` if there is none. */
 export function obstacleIn({ obstacle, usesNetwork, host, port }: UncheckedLine): OutsideWorld | null {
   if (typeof obstacle !== "string") return null;

@@ -11,6 +11,7 @@ import type { Shrunk } from "../shrink/variant.ts";
 import type { RunCosts } from "../verdict/costs.ts";
 import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
+import { fixedPortCaveats } from "../verdict/fixed-ports.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
@@ -119,7 +120,7 @@ export function caveatsOf({
     .flatMap((fault) => (tried.has(fault.kind) ? [] : idleSentence(fault)))
     .concat(unreachedKinds(result).map(unreachedSentence))
     .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
-  const caveats = [...new Set(idle), ...(result.remarks ?? []), ...shortfallOf(result)];
+  const caveats = [...new Set(idle), ...(result.remarks ?? []), ...fixedPortCaveats(result), ...shortfallOf(result)];
   const { verdict, lostWrites = 0 } = judged;
   if (verdict === "valid" && lostWrites > 0) {
     const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";

@@ -85,7 +85,7 @@ function endsInFailures(calls: readonly Call[]): boolean {
 }
 
 /** Without `mayWait`, a run waits for no late answers. */
-function withoutFaults(settings: TestSettings): RunSettings {
+export function withoutFaults(settings: TestSettings): RunSettings {
   const { mayWait: _, ...workload } = settings.workload;
   return { ...settings, ...noFaults, seed, workload, skipsEnding: true };
 }

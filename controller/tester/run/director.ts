@@ -9,6 +9,7 @@ import type { RunSettings } from "../plan/settings.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { StartServices } from "../world/backing/services.ts";
 import type { ServiceReaders } from "../world/sockets/conversation.ts";
+import type { KnownPorts } from "../world/sockets/node-ports.ts";
 import type { Traffic } from "../world/traffic.ts";
 
 /** The parts of a run that its director uses. `load` only keeps the calls. */
@@ -37,6 +38,7 @@ export type Director = {
 /** The settings of a run. Those of a stage also create its director, and those with simulated backing services start these. */
 export type DirectedSettings = RunSettings & {
   readonly createDirector?: (settings: RunSettings, parts: DirectorParts) => Director;
+  readonly ports?: KnownPorts | undefined;
   readonly startServices?: StartServices | undefined;
   readonly createServiceReaders?: () => ServiceReaders;
 };

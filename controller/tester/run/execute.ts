@@ -11,7 +11,7 @@ import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import { addressVariables, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
-import { NodeFailure } from "../programs/failures.ts";
+import { NodeFailure, UnknownPorts } from "../programs/failures.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import type { CapturedOutput } from "../programs/modules/captured-output.ts";
 import { type Guard, withGuard } from "../programs/modules/guard.ts";
@@ -23,11 +23,13 @@ import type { StartServices } from "../world/backing/services.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
 import { AmplifiedFlood } from "../world/flood.ts";
+import { type KnownPorts, mayIgnorePort } from "../world/sockets/node-ports.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
 import { TimedLog } from "./node-logs.ts";
 import { RealNetwork, type RealSetup } from "./real-network.ts";
 import type { RecordedRun } from "./result.ts";
+import { hasServers } from "./run-sockets.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
 export type NodeProgram =
@@ -35,8 +37,13 @@ export type NodeProgram =
       readonly kind: "command";
       readonly command: ProgramCommand;
       readonly keepsTurns: boolean;
+      /** Set in virtual time once a run has needed them. */
+      readonly ports?: KnownPorts;
     } & Partial<RealSetup>)
   | { readonly kind: "module"; readonly program: Program; readonly output?: CapturedOutput };
+
+/** A program with a process for each node. */
+export type CommandProgram = Extract<NodeProgram, { readonly kind: "command" }>;
 
 /** The dependencies of a run. */
 export type RunTools = {
@@ -72,6 +79,10 @@ export async function executeRun(
   const log = new TimedLog();
   const startServices = await servicesFor(settings);
   const readers = startServices && (await import("../world/sockets/services/service-readers.ts"));
+  const ofCommand = program.kind === "command" && {
+    ports: program.ports,
+    lacksWallClock: !program.command.hasWallClock,
+  };
   const record = (guard: Guard | null, network: RealNetwork | null = null) => {
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
@@ -80,12 +91,7 @@ export async function executeRun(
     if (program.kind === "module" && program.output !== undefined)
       program.output.target = { logFolder: tools.logFolder, onErrorLine };
     const driver: RunDriver = new RunDriver(
-      {
-        ...settings,
-        ...readers,
-        startServices,
-        lacksWallClock: program.kind === "command" && !program.command.hasWallClock,
-      },
+      { ...settings, ...readers, startServices, ...ofCommand },
       startHostOf(program, settings, { data, ledgers, network }, { ...tools, onErrorLine }),
       tools.watcher,
       guard,
@@ -107,6 +113,8 @@ export async function executeRun(
     });
   const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
   const { written, bypasses, sharing, outsideChanges } = data.finish(program.keepsTurns ? state : "unknown");
+  const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
+  if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
   return {
     ...result,
     writtenFiles: written,
@@ -165,7 +173,8 @@ function startHostOf(
   const command = keepsTurns ? inVirtualTime(given, settings) : inRealTime(program.command);
   // A stage decides the fate of each message, which it cannot do for packets.
   const commandOf = (node: string): ProgramCommand => {
-    if (keepsTurns && settings.stageCase === undefined) return withSimulatedNetwork(command, node, addresses);
+    if (keepsTurns && settings.stageCase === undefined)
+      return withSimulatedNetwork(command, node, addresses, program.ports?.fixed);
     const variables = { ...addressVariables(node, addresses), ...network?.variablesOf(node) };
     return { ...command, environment: { ...command.environment, ...variables } };
   };

@@ -10,9 +10,11 @@ import type { Recovery } from "../clients/ending.ts";
 import type { DrawnEntry, IdleFault, NodeFault, Touch } from "../plan/faults/kinds.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
+import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
 import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
+import type { OpenedPort } from "../world/sockets/node-ports.ts";
 
 /** A line of a node's log. */
 export type LogLine = { readonly node: string; readonly atUs: number; readonly line: string };
@@ -95,6 +97,10 @@ export type RecordedRun = {
   /** Set if the nodes used the network themselves. That traffic is not among the events. */
   readonly hasNetwork?: true;
   readonly backing?: Backing | undefined;
+  /** In the simulated network. */
+  readonly openedPorts?: readonly OpenedPort[];
+  /** See `KnownPorts.fixed`. */
+  readonly fixedPorts?: readonly NodeAddress[] | undefined;
   /** Missing in real time. */
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */

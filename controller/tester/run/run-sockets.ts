@@ -2,19 +2,21 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body, Message } from "../../../device/node/message.ts";
-import type { Listening, SocketCall } from "../../../device/program/protocol/sockets.ts";
+import type { Listening, Place, SocketCall } from "../../../device/program/protocol/sockets.ts";
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
 import { SimulatedClients } from "../clients/http/simulated-clients.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { serverPort } from "../programs/addresses.ts";
-import { NodeFailure, Runaway } from "../programs/failures.ts";
+import { NodeFailure, OutsideWorld, Runaway, UnknownPorts } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
+import { type KnownPorts, NodePorts } from "../world/sockets/node-ports.ts";
 import { isSocketCall } from "../world/sockets/socket-calls.ts";
 import { SocketNetwork } from "../world/sockets/socket-network.ts";
 import type { Traffic } from "../world/traffic.ts";
 import type { DirectedSettings } from "./director.ts";
+import type { RecordedRun } from "./result.ts";
 import type { RunServices } from "./run-services.ts";
 
 /** The parts of a run that its sockets use. */
@@ -42,14 +44,16 @@ export class RunSockets {
   readonly #parts: SocketParts;
   readonly #network: SocketNetwork;
   readonly #clients: SimulatedClients;
-  /** By node, the TCP ports on which it has listened. */
-  readonly #ports = new Map<string, Set<number>>();
+  readonly #known: KnownPorts | undefined;
+  readonly #ports: NodePorts;
 
   constructor(settings: DirectedSettings, parts: SocketParts) {
     const { bench, latency } = settings;
     const { services } = parts;
     this.#hasServers = hasServers(settings);
     this.#parts = parts;
+    this.#known = settings.ports;
+    this.#ports = new NodePorts(settings.ports);
     this.#network = new SocketNetwork({
       ...parts,
       latency,
@@ -59,10 +63,16 @@ export class RunSockets {
       // A reply of a service is not the program's doing.
       onSent: (message) => services?.machines.includes(message.src) || parts.onSent(message),
       nodes: bench.boards.map(({ name }) => name),
+      ports: this.#ports,
+      onForeignPort: (node, place) => this.#leaveFor(node, place),
       onListen: (node, listening) => this.#noteListener(node, listening),
       onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),
     });
     this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer));
+  }
+
+  get records(): Pick<RecordedRun, "openedPorts" | "fixedPorts"> {
+    return { openedPorts: this.#ports.opened, fixedPorts: this.#known?.fixed };
   }
 
   /** @param bodies The lines of one turn. A malformed one fails the node. */
@@ -90,42 +100,56 @@ export class RunSockets {
     this.#clients.forget(node);
   }
 
+  /** While ports are discovered, a node may fail only because a peer's port is not known yet. */
+  tolerates(error: unknown): boolean {
+    return this.#known?.isTentative === true && error instanceof NodeFailure;
+  }
+
   /** The failure of a server that does not listen on its port before the clients begin. */
   silenceOf(node: string, waitedUs: number): Runaway {
-    const others = [...(this.#ports.get(node) ?? [])].map(String);
-    const instead = others.length === 0 ? "" : `, but on ${listed(others)}`;
+    const others = this.#ports.opened.filter((each) => each.node === node && each.protocol === "tcp");
+    const silence = `${node} did not listen on port ${this.#ports.clientPortOf(node)} within ${waitedUs / 1_000_000} s`;
+    if (others.length === 0)
+      return new Runaway(`${silence}. Let the server take its port from the environment variable PORT.`);
     return new Runaway(
-      `${node} did not listen on port ${serverPort} within ${waitedUs / 1_000_000} s${instead}. ` +
-        "Let the server take its port from the environment variable PORT.",
+      `${silence}, but on ${listed(others.map(({ port }) => String(port)))}. A fixed port gets the clients only if it serves ` +
+        "node:http, and no node has a second such port. Let the server take the port for its clients from the environment variable PORT.",
     );
   }
 
   #noteListener(node: string, { protocol, port }: Listening): void {
-    if (protocol !== "tcp") return;
-    this.#ports.set(node, (this.#ports.get(node) ?? new Set<number>()).add(port));
-    if (this.#hasServers && port === serverPort && !this.#parts.traffic.isReady(node)) this.#parts.onReady(node);
+    const isForClients = this.#hasServers && protocol === "tcp" && port === this.#ports.clientPortOf(node);
+    if (isForClients && !this.#parts.traffic.isReady(node)) this.#parts.onReady(node);
+  }
+
+  /** A port that no node has belongs to another program on the real machine, such as a database. */
+  #leaveFor(node: string, { address, port }: Place): void {
+    if (this.#known?.isTentative === true) return;
+    const reason = `the program uses the network outside the test (${address}, port ${port})`;
+    this.#fail(
+      node,
+      this.#known === undefined ? new UnknownPorts() : new OutsideWorld(reason, true, { host: address, port }),
+    );
   }
 
   /** Such a cluster works on a laptop, so its refused connections would look like any other bug. */
   #refuseLoopback(node: string, { addresses, port }: Listening): void {
     if (!this.#hasServers || port !== serverPort) return;
-    this.#fail(
-      node,
+    const problem =
       `${node} listens only on ${listed(addresses)}, so the other nodes cannot reach it. Each node has a machine of its own: ` +
-        'let the server listen on the host "0.0.0.0".',
-    );
+      'let the server listen on the host "0.0.0.0".';
+    this.#fail(node, new NodeFailure(problem));
   }
 
   #refuseCall(node: string, body: Body): void {
-    this.#fail(
-      node,
+    const problem =
       `${node} sent the bench a malformed call on a socket: ${excerpt(stringifyExact(body))}. ` +
-        'Messages of the type "socket" to "bench" are reserved. Use node:net or node:dgram instead.',
-    );
+      'Messages of the type "socket" to "bench" are reserved. Use node:net or node:dgram instead.';
+    this.#fail(node, new NodeFailure(problem));
   }
 
-  #fail(node: string, message: string): void {
+  #fail(node: string, error: Error): void {
     const { world } = this.#parts;
-    world.log.push({ kind: "fails", atUs: world.nowUs, node, error: new NodeFailure(message) });
+    world.log.push({ kind: "fails", atUs: world.nowUs, node, error });
   }
 }

@@ -35,7 +35,7 @@ import { RunServices } from "./run-services.ts";
 import { hasServers, RunSockets } from "./run-sockets.ts";
 
 /** How long a node may take to start. */
-const startUsMax = 30_000_000;
+export const startUsMax = 30_000_000;
 /** A process takes seconds for a run with more events than this. */
 const cheapEventsMax = 50_000;
 
@@ -217,7 +217,7 @@ export class Run {
     if (this.#services?.doubt) throw new NodeFailure(this.#services.doubt);
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
-      if (event?.kind === "fails") throw failureOf(event.node, event.error);
+      if (event?.kind === "fails" && !this.#sockets.tolerates(event.error)) throw failureOf(event.node, event.error);
       if (event?.kind === "message" && event.lost === "unknown receiver") {
         throw unknownReceiver(event.by, event.message, nodes);
       }
@@ -247,6 +247,7 @@ export class Run {
       drawn: drawn && [...drawn, ...disks.drawn],
       bypasses: [...this.bypasses, ...disks.bypasses],
       backing: this.#settings.backing,
+      ...this.#sockets.records,
       diskStops: disks.stops,
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,

@@ -37,8 +37,8 @@ function doubtAbout(
   }
   if (result.isVirtualTime !== true && lastErrors.some((line) => takenPort.test(line))) {
     return (
-      "A port was taken. In real time, the nodes may share this machine's ports with each other and with other programs. " +
-      "Derive further ports from PORT, or give each node its own network with --bench netns."
+      "A port was taken. In real time, the nodes may share this machine's ports with each other and with other programs, so a fixed " +
+      "port does not work. Take the port from the environment variable PORT and derive further ones from it, or give each node its own network with --bench netns."
     );
   }
   return null;

@@ -20,6 +20,7 @@ import { judgeAnswers, spanOf } from "./answers.ts";
 import { doubtEarlierState } from "./earlier-state.ts";
 import { judgeFailure } from "./failure.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
+import { excuseIfWrongPort } from "./fixed-ports.ts";
 import { judgeHangs } from "./hangs.ts";
 import { judgeRoutes } from "./http-routes.ts";
 import { judgeWithLosses } from "./losses.ts";
@@ -89,9 +90,11 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const raft = judgeRaft(checked, found, result).map((each) => (isExcused ? stalls.excuse(each) : each));
   const isRead = calls.some(({ isFinal, node }) => isFinal && result.recovery?.answering.includes(node));
   const losses = isRead ? demands.workload.losses?.(calls) : undefined;
-  const promises = [...raft, ...judgeCalls(result, demands, isWhole, stalls, losses)].map((each) =>
-    doubtEarlierState(each, result, demands.workload),
+  const judgeSome = (some: readonly Call[]): Judged => demands.workload.judge(some, demands.workloadSettings);
+  const ofCalls = judgeCalls(result, demands, isWhole, stalls, losses).map((each) =>
+    excuseIfWrongPort(each, result, judgeSome),
   );
+  const promises = [...raft, ...ofCalls].map((each) => doubtEarlierState(each, result, demands.workload));
   if (isWhole && demands.isOfSeries !== true) promises.push(...judgeFaults(demands, result));
   if (unended !== "") promises.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
   const verdict = worstOf(promises) ?? (interrupted ? "unknown" : "valid");

@@ -14,6 +14,10 @@ export type Listening = {
   readonly protocol: "tcp" | "udp";
   readonly addresses: readonly string[];
   readonly port: number;
+  /** Whether the program has left the choice of the port to the kernel. */
+  readonly isEphemeral?: boolean | undefined;
+  /** Whether it belongs to a server of `node:http` that is not only for WebSockets. */
+  readonly servesHttp?: boolean | undefined;
 };
 
 /** A datagram. */

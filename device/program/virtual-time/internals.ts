@@ -127,8 +127,8 @@ export type UdpHandle = Handle & {
 
 /** Node's fields under private symbols, by the symbol's description. */
 export type HiddenFields = {
-  /** Of a TCP handle: its socket, which has a parser if it belongs to an HTTP server. */
-  owner_symbol: { parser?: HttpParser | null; server: object };
+  /** Of a TCP handle: its server, or its socket, which has a parser if it belongs to an HTTP server. */
+  owner_symbol: NodeJS.EventEmitter & { parser?: HttpParser | null; server: object };
   "http.server.connections": HttpConnections;
 };
 

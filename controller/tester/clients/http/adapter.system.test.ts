@@ -123,6 +123,6 @@ test("given a server that never listens, then its failure names PORT, and not th
     });
   }).finally(() => cleanup.release());
   expect(failure.message).toBe(
-    "n0 did not listen within 1 s. Let the server take its port from the environment variable PORT.",
+    "n0 did not listen within 1 s. Let the server take its port from the environment variable PORT. A fixed port works only in virtual time.",
   );
 });

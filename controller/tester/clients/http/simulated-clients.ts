@@ -3,7 +3,6 @@
 import type { Body, Message } from "../../../../device/node/message.ts";
 import type { StreamEvent } from "../../../../device/program/protocol/sockets.ts";
 import { type HttpRequest, isHttpRequest, withHiddenHeaders } from "../../../check/workloads/http-calls.ts";
-import { serverPort } from "../../programs/addresses.ts";
 import { type HttpHead, HttpReader } from "../../world/sockets/http-reader.ts";
 import { bytesOf, dataOf } from "../../world/sockets/payload.ts";
 import type { SocketNetwork } from "../../world/sockets/socket-network.ts";
@@ -65,7 +64,7 @@ export class SimulatedClients {
 }
 
 class Connection {
-  readonly #node: string;
+  readonly #authority: string;
   readonly #pool: Pool;
   readonly #endpoint: TcpEndpoint;
   readonly #reader = new HttpReader("responses", () => this.#exchange?.request.method);
@@ -74,10 +73,11 @@ class Connection {
   #exchange: Exchange | null = null;
 
   constructor(network: SocketNetwork, node: string, pool: Pool) {
-    this.#node = node;
+    const port = network.clientPortOf(node);
+    this.#authority = `${node}:${port}`;
     this.#pool = pool;
     pool.opening.add(this);
-    this.#endpoint = network.connectBeside(node, serverPort, (event) => this.#receive(event));
+    this.#endpoint = network.connectBeside(node, port, (event) => this.#receive(event));
   }
 
   begin(exchange: Exchange): void {
@@ -101,7 +101,7 @@ class Connection {
   }
 
   #write(request: HttpRequest): void {
-    const { method, target, headers, content } = encodeRequest(request, `${this.#node}:${serverPort}`);
+    const { method, target, headers, content } = encodeRequest(request, this.#authority);
     const lines = Object.entries(headers).map(([name, value]) => `${name}: ${value}\r\n`);
     this.#endpoint.write(`${method} ${target} HTTP/1.1\r\n${lines.join("")}\r\n${dataOf(content)}`);
   }

@@ -61,7 +61,8 @@ export function lateStart(node: string, overrun: Overrun): Runaway {
 export function lateServer(node: string, overrun: Overrun): Runaway {
   if (overrun.activity === "computing") return lateTurn({ node, isFirst: true, message: null }, overrun);
   return new Runaway(
-    `${node} did not listen within ${overrun.seconds} s. Let the server take its port from the environment variable PORT.`,
+    `${node} did not listen within ${overrun.seconds} s. Let the server take its port from the environment variable PORT. ` +
+      "A fixed port works only in virtual time.",
   );
 }
 

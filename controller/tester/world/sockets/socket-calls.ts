@@ -9,6 +9,7 @@ type Check = (value: unknown) => boolean;
 type FieldOf<Name> = Exclude<keyof (SocketCall & { readonly call: Name }), "call" | "id">;
 
 const isText: Check = (value) => typeof value === "string";
+const isFlag: Check = (value) => value === undefined || typeof value === "boolean";
 const isBase64: Check = (value) =>
   typeof value === "string" && value.length % 4 === 0 && /^[A-Za-z\d+/]*={0,2}$/.test(value);
 const isPlace = having<keyof Place>({ address: isText, port: Number.isInteger });
@@ -23,6 +24,8 @@ const checks: { readonly [Name in SocketCall["call"]]: Readonly<Record<FieldOf<N
     protocol: (value) => value === "tcp" || value === "udp",
     addresses: (value) => Array.isArray(value) && value.every(isText),
     port: Number.isInteger,
+    isEphemeral: isFlag,
+    servesHttp: isFlag,
   },
   connect: { local: isPlace, remote: isPlace },
   write: { base64: isBase64 },

@@ -11,9 +11,10 @@ import type {
 } from "../../../../device/program/protocol/sockets.ts";
 import { Fingerprint } from "../../../../sim/kernel/fingerprint.ts";
 import type { Loss, NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { simulatedAddress } from "../../programs/addresses.ts";
+import { serverPort, simulatedAddress } from "../../programs/addresses.ts";
 import type { ServicePorts } from "../backing/service-ports.ts";
 import { Conversation, type ServiceReaders } from "./conversation.ts";
+import type { NodePorts } from "./node-ports.ts";
 import { PacketTrace, type TraceLog } from "./packet-trace.ts";
 import { payloadFields } from "./payload.ts";
 import { type EndpointParts, TcpEndpoint } from "./tcp-endpoint.ts";
@@ -26,6 +27,9 @@ export type NetworkParts = WireParts &
     readonly nodes: readonly string[];
     readonly servicePorts?: ServicePorts | undefined;
     readonly serviceReaders?: ServiceReaders | undefined;
+    readonly ports: NodePorts;
+    /** A node has used a port of `localhost` that leads to no node. It is refused. */
+    onForeignPort(node: string, place: Place): void;
     onListen(node: string, listening: Listening): void;
     /** Another node has tried a TCP port on which this one listens only for itself. */
     onUnreachable(node: string, listening: Listening): void;
@@ -72,6 +76,11 @@ export class SocketNetwork {
     for (const call of calls) this.#carryOut(this.#processOf(node), call);
   }
 
+  /** See `NodePorts.clientPortOf`. */
+  clientPortOf(node: string): number {
+    return this.#parts.ports.clientPortOf(node);
+  }
+
   /** Connects a client that is on the node's machine, so that no cut affects it. */
   connectBeside(node: string, port: number, emit: EndpointParts["emit"]): TcpEndpoint {
     const listening = [...this.#processOf(node).listeners.values()].find(
@@ -107,6 +116,7 @@ export class SocketNetwork {
     switch (call.call) {
       case "listen":
         process.listeners.set(id, call);
+        this.#parts.ports.note(process.node, call);
         this.#parts.onListen(process.node, call);
         break;
       case "connect":
@@ -152,7 +162,7 @@ export class SocketNetwork {
     const { node } = process;
     const { servicePorts } = this.#parts;
     const host = servicePorts?.hostAt(remote.address);
-    const peerNode = host?.service ?? this.#nodesByAddress.get(remote.address) ?? node;
+    const peerNode = host?.service ?? this.#nodeAt(process, "tcp", remote);
     const reader = host && this.#parts.serviceReaders?.(host.service);
     const conversation =
       node === peerNode ? undefined : new Conversation(this.#parts, node, peerNode, remote.port, reader);
@@ -168,6 +178,16 @@ export class SocketNetwork {
         ? servicePorts.accept(host, remote.port, { wire: this.#wire, node, place: local, conversation })
         : this.#accept(peerNode, remote, node, local, conversation);
     endpoint.connect(accept, conversation?.traceOfConnect());
+  }
+
+  /** Packets for another node's port of `localhost` keep their addresses, so both programs see what they would on one machine. */
+  #nodeAt({ node, listeners }: Process, protocol: Listening["protocol"], place: Place): string {
+    const addressed = this.#nodesByAddress.get(place.address);
+    if (addressed !== undefined) return addressed;
+    if ([...listeners.values()].some((each) => each.protocol === protocol && each.port === place.port)) return node;
+    const owner = this.#parts.ports.ownerOf(node, protocol, place.port);
+    if (owner === undefined) this.#parts.onForeignPort(node, place);
+    return owner ?? node;
   }
 
   /** Creates the end for a SYN, unless the port is closed. The program gets it when the handshake is complete. */
@@ -210,7 +230,7 @@ export class SocketNetwork {
 
   #sendDatagram(process: Process, id: number, { local, remote, base64 }: Datagram): void {
     const { node: from } = process;
-    const to = this.#nodesByAddress.get(remote.address) ?? from;
+    const to = this.#nodeAt(process, "udp", remote);
     const isConnected = process.associations.has(id);
     const refuse = (): null => {
       if (isSamePlace(process.associations.get(id), remote))
@@ -245,8 +265,11 @@ export class SocketNetwork {
         addresses.includes(address) && isSamePlace(process.associations.get(id) ?? sender, sender),
     );
     if (found !== undefined) return { process, id: found[0] };
-    const [[, other] = []] = onPort;
-    if (other?.protocol === "tcp" && this.#nodesByAddress.has(address)) this.#parts.onUnreachable(node, other);
+    const [other] = onPort;
+    if (other === undefined || protocol !== "tcp" || !this.#nodesByAddress.has(address)) return undefined;
+    // A server with a fixed port was written for one machine, where its peers reach it on the loopback too.
+    if (port !== serverPort && port === this.clientPortOf(node)) return { process, id: other[0] };
+    this.#parts.onUnreachable(node, other[1]);
     return undefined;
   }
 

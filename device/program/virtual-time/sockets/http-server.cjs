@@ -1,5 +1,5 @@
 "use strict";
-/** Puts the two things on virtual time for which Node's HTTP server reads the real clock: the header `Date`, and slow requests. */
+/** Recognizes Node's HTTP server, and puts the two things on virtual time for which it reads the real clock: the header `Date`, and slow requests. */
 
 /** @import { HiddenFields, HttpConnections, HttpMessage, Method } from "../internals.ts" */
 const { agenda } = require("../agenda.cjs");
@@ -9,6 +9,19 @@ const { intercept } = require("../intercept.cjs");
 const startsMs = new WeakMap();
 let isInstalled = false;
 let lastDate = { second: Number.NaN, text: "" };
+
+/**
+ * A server that is only for WebSockets has no handler for requests, or one that answers 426 Upgrade Required, as that of `ws` does.
+ *
+ * @param {object} handle That of a socket which begins to listen.
+ */
+function servesHttp(handle) {
+  const server = propertyOf(handle, "owner_symbol");
+  if (server === undefined || !("httpAllowHalfOpen" in server)) return false;
+  const handlers = server.listeners("request");
+  if (handlers.length === 0) return server.listenerCount("upgrade") === 0;
+  return !handlers.every((handler) => String(handler).includes("STATUS_CODES[426]"));
+}
 
 /** @param {object} handle That of a connection which the program has just accepted. Has no effect unless it speaks HTTP. */
 function adaptHttpServer(handle) {
@@ -77,4 +90,4 @@ function propertyOf(owner, name) {
   return slot && /** @type {Record<symbol, HiddenFields[typeof name]>} */ (owner)[slot];
 }
 
-module.exports = { adaptHttpServer };
+module.exports = { adaptHttpServer, servesHttp };

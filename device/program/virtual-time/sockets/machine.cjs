@@ -28,8 +28,8 @@ let lastEphemeral = Math.floor(createRandom("ports/")() * ephemeralPorts.count);
 class Ports {
   /** @type {Set<Binding>} */
   #bindings = new Set();
-  /** Each port that this process has ever bound, and that of `ADRIFT_ADDRESS`. */
-  #own = new Set([Number(process.env["ADRIFT_ADDRESS"]?.split(":").at(-1))]);
+  /** @type {Set<number>} Each port that this process has ever bound. */
+  #own = new Set();
 
   /** @returns {number} A port that no socket has bound. */
   nextFree() {
@@ -59,8 +59,8 @@ class Ports {
   }
 
   /**
-   * Finds the simulated place of a destination. A loopback port that this process never had belongs to another program on
-   * the real machine, such as a database. For that, and for all that is no node or backing service, the test must change to real time.
+   * Finds the simulated place of a destination. For all that is no node or backing service, the test must change to real time.
+   * The bench decides that for a loopback port, which may be another node's, or that of a database on the real machine.
    *
    * @param {string} given
    * @param {number} port
@@ -73,6 +73,7 @@ class Ports {
       isLoopback(address) ? each.isOnLoopback && each.port === port : each.address === address,
     );
     if (service !== undefined) return { address: service.address, port };
+    if (isLoopback(address)) return { address, port };
     requestRealNetwork(`outside the test (${given}, port ${port})`, { host: given, port });
     return null;
   }

@@ -8,8 +8,8 @@ const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
 const { callerFile, nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
-const { adaptHttpServer } = require("./http-server.cjs");
-const { Ports, addressesOf, isLoopback, isServer, socketAddress, sourceFor } = require("./machine.cjs");
+const { adaptHttpServer, servesHttp } = require("./http-server.cjs");
+const { Ports, addressesOf, isServer, socketAddress, sourceFor } = require("./machine.cjs");
 const { register, unregister } = require("./open-sockets.cjs");
 const { callSocket } = require("./socket-calls.cjs");
 const { StreamReader } = require("./stream-reader.cjs");
@@ -101,13 +101,14 @@ class TcpSocket {
   listen() {
     const { addresses: bound, port, isChosen } = defined(this.#local);
     // No other node could find this port, so it is meant for programs on the real machine.
-    if (!isServer && (!isChosen || bound?.every(isLoopback))) requestRealNetwork("of this machine");
+    if (!isServer && !isChosen) requestRealNetwork("of this machine");
     if (this.#freePort !== null) return 0;
     const addresses = defined(bound);
     this.#freePort = ports.take({ addresses, port });
     if (this.#freePort === null) return uv.UV_EADDRINUSE;
     this.#id = register(this);
-    callSocket({ call: "listen", id: this.#id, protocol: "tcp", addresses, port });
+    const kind = { isEphemeral: !isChosen, servesHttp: servesHttp(this.#handle) };
+    callSocket({ call: "listen", id: this.#id, protocol: "tcp", addresses, port, ...kind });
     return 0;
   }
 

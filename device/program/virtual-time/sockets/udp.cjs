@@ -189,7 +189,8 @@ class UdpSocket {
     const port = binding.port || ports.nextFree();
     this.#freePort = ports.take({ ...binding, port });
     this.#local = { ...defined(this.#local), port };
-    callSocket({ call: "listen", id: defined(this.#id), protocol: "udp", addresses: binding.addresses, port });
+    const listening = { addresses: binding.addresses, port, isEphemeral: binding.port === 0 };
+    callSocket({ call: "listen", id: defined(this.#id), protocol: "udp", ...listening });
   }
 
   #releasePort() {
