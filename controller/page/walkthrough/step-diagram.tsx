@@ -69,19 +69,17 @@ function diagramOf(
     next = place + widthOf(step) + widths.margin;
   }
   const placeOf = (at: number): number => places[at] ?? next;
-  const arrows = shown.flatMap((step, at) =>
-    arrowsOf(step, services, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow),
-  );
+  const arrows = shown.flatMap((step, at) => arrowsOf(step, placeOf(at), placeOf(arrivalOf(shown, at)) + widths.arrow));
   const marks = shown.flatMap((step, at) => marksOf(step, first + at + 1, placeOf(at)));
   const bars = services.map((row): Band => ({ row, start: 0, end: null, look: "bar", tone: tones.service }));
   const bands = [...bars, ...periods.flatMap((period) => bandOf(period, shown, places)), ...waitsOf(shown, places)];
   return { data: { rows: rowsOf(walkthrough, shown), arrows, marks, bands, folds }, places };
 }
 
-function arrowsOf(step: Step, services: readonly string[], start: number, end: number): readonly Arrow[] {
+function arrowsOf(step: Step, start: number, end: number): readonly Arrow[] {
   const { kind, from, to, label, loss, role, reply } = step;
   if (to === undefined) return [];
-  const tone = services.includes(from) || services.includes(to) ? tones.service : tones.node;
+  const tone = step.isOfService ? tones.service : tones.node;
   const arrow: Arrow = {
     from,
     to,

@@ -89,7 +89,7 @@ type SentenceProps = Pick<StepsProps, "steps" | "at"> & { readonly lengthMax?: n
 
 /** A message with its route, or a sentence, and the remarks on it. */
 export function StepSentence({ steps, at, lengthMax = Number.POSITIVE_INFINITY }: SentenceProps) {
-  const { from, to, text = "", loss, reply } = steps[at] ?? {};
+  const { from, to, text = "", loss, reply, isOfService } = steps[at] ?? {};
   const remarks = remarksOf(steps, at).map((remark) => shortened(remark, lengthMax));
   return (
     <span class="sentence">
@@ -97,12 +97,13 @@ export function StepSentence({ steps, at, lengthMax = Number.POSITIVE_INFINITY }
         <b>{text}</b>
       ) : (
         <>
-          <b class="route">{`${from} → ${to}`}</b> <code>{shortened(text, lengthMax)}</code>
+          <b class={isOfService ? "route service" : "route"}>{`${from} → ${to}`}</b>{" "}
+          <code>{shortened(text, lengthMax)}</code>
         </>
       )}{" "}
       {reply && (
         <span class="answer">
-          <i>answer</i> <code>{shortened(reply.text, lengthMax)}</code>
+          <i>{isOfService ? "→" : "answer"}</i> <code>{shortened(reply.text, lengthMax)}</code>
         </span>
       )}{" "}
       {loss && <b class="damage">lost: {loss}</b>} {remarks.length > 0 && <i>{remarks.join(" · ")}</i>}

@@ -82,7 +82,9 @@ function summaryOf({ result, judged, seed, runs, series }: ReportedRun, figures:
     ...(lostWrites > 0 ? [`The final reads lack ${count(lostWrites, "acknowledged write")}`] : []),
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
     ...(hangingRequests > 0 ? [`${count(hangingRequests, "request")} still hung at the end`] : []),
-    ...(result.hasNetwork === true ? [] : [`${count(messages, "message")} between nodes`]),
+    ...(result.hasNetwork === true || (messages === 0 && result.backing !== undefined)
+      ? []
+      : [`${count(messages, "message")} between nodes`]),
     ...(runs > 1 && series?.joined === undefined ? [`run ${runs}, with seed ${seed}`] : []),
   ];
   return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
@@ -123,7 +125,8 @@ function storyLines({ result, judged, shrunk }: ReportedRun, columns: number, pa
     .filter(({ atUs }) => atUs >= first && atUs <= last)
     .map(({ atUs, kind, text }) => ({ atUs, text: paint(kind === "fault" ? "red" : "green", printable(text)) }));
   const [next] = faults.splice(faultLinesMax);
-  const width = Math.max(routeWidthMin, ...story.map((flight) => routeOf(flight).length + 2));
+  const longest = Math.max(...story.map((flight) => routeOf(flight).length));
+  const width = longest < routeWidthMin ? routeWidthMin : longest + 2;
   const events = [
     ...story.map((flight) => ({ atUs: flight.atUs, text: messageLine(flight, width, columns - 16 - width, paint) })),
     ...faults,

@@ -22,8 +22,10 @@ export function flightRemark({ meant, isRetransmitted }: Flight, separator: stri
 }
 
 /** How often a message was repeated, after the separator; empty for most. */
-export function repeatsText({ repeats }: ShownFlight, separator: string): string {
-  return repeats === undefined ? "" : `${separator}${grouped(repeats.times)} times, until ${seconds(repeats.untilUs)}`;
+export function repeatsText({ atUs, repeats }: ShownFlight, separator: string): string {
+  if (repeats === undefined) return "";
+  const until = seconds(repeats.untilUs) === seconds(atUs) ? "" : `, until ${seconds(repeats.untilUs)}`;
+  return `${separator}${grouped(repeats.times)} times${until}`;
 }
 
 /** `null` unless the message stands for an HTTP request or response. */
@@ -33,15 +35,14 @@ export function httpText(body: Body): string | null {
   return `${body["method"]} ${body["path"]}${status}${contentText(body)}`;
 }
 
-/** Abbreviates UUIDs and other long tokens, as Git does with hashes. */
-export function withShortIds(text: string): string {
-  return text.replaceAll(/\b([\da-f]{8})[\da-f-]{20,}/gi, "$1…");
+/** A command or a reply, with its UUIDs and other long tokens abbreviated. */
+export function backingPartText(text = ""): string {
+  return printable(text).replaceAll(/\b([\da-f]{4})[\da-f-]{20,}([\da-f]{4})\b/gi, "$1…$2");
 }
 
 /** Where there is little room, the command and its reply share it. */
-function backingText({ command = "", reply = "" }: BackingMessage, lengthMax: number): string {
-  const isLong = `${command} → ${reply}`.length > lengthMax;
-  const [asked = "", got = ""] = [command, reply].map((text) => printable(isLong ? withShortIds(text) : text));
+function backingText({ command, reply }: BackingMessage, lengthMax: number): string {
+  const [asked, got] = [backingPartText(command), backingPartText(reply)];
   if (asked === "" || got === "") return shortened(asked + got, lengthMax);
   const start = `${shortened(asked, Math.max(lengthMax >> 1, lengthMax - got.length - 3))} → `;
   return shortened(start + got, lengthMax);

@@ -26,7 +26,7 @@ import { judgeRoutes } from "./http-routes.ts";
 import { judgeWithLosses } from "./losses.ts";
 import { raftStory, type StoryStep } from "./raft-story.ts";
 import { judgeRecovery, withWait } from "./recovery.ts";
-import { type ShownFlight, servicesIn } from "./service-exchanges.ts";
+import { type ShownFlight, serviceExchangesOf, servicesIn } from "./service-exchanges.ts";
 import { hintsOn } from "./service-hints.ts";
 import { serviceTrafficOf, subjectOf } from "./service-traffic.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
@@ -240,7 +240,8 @@ function explain(wrong: Judged, result: RecordedRun): Pick<JudgedRun, "story" | 
   if (subject !== null) {
     const commands = serviceTrafficOf(flights, subject, "brief");
     for (const flight of commands.flatMap((each) => each.flights)) shown.add(flight);
-    return { story: inOrder(shown), advice: hintsOn(commands) };
+    const all = serviceExchangesOf(flights, subject.endUs);
+    return { story: inOrder(shown), advice: hintsOn(commands, all) };
   }
   // The bytes on a socket may encode an element in any way.
   if (about === undefined || hasNetwork === true || ofSockets.length > 0)

@@ -23,6 +23,8 @@ export type ServiceExchange = {
   readonly flights: readonly ShownFlight[];
 };
 
+/** Of a flood, only the end is searched. */
+const flightsMax = 60_000;
 const promptUs = 100_000;
 /** Two equal commands may be a race, or a retry. */
 const foldedMin = 3;
@@ -33,9 +35,12 @@ export function servicesIn(flights: readonly Flight[]): readonly string[] {
 }
 
 /** In the order in which they began, and without the routine ones. */
-export function serviceExchangesOf(flights: readonly Flight[]): readonly ServiceExchange[] {
+export function serviceExchangesOf(flights: readonly Flight[], untilUs: number): readonly ServiceExchange[] {
   const idOf = (flight: Flight) => flight.message.body.msg_id ?? flight.message.body.in_reply_to ?? flight;
-  const groups = groupBy(flights.filter(backingMessageOf), idOf);
+  const groups = groupBy(
+    flights.filter((flight) => flight.atUs <= untilUs && backingMessageOf(flight)).slice(-flightsMax),
+    idOf,
+  );
   return [...groups.values()].flatMap(exchangeOf).sort((one, other) => one.atUs - other.atUs);
 }
 
@@ -75,7 +80,7 @@ export function kindOf({ node, message: { command = "", subject } }: ServiceExch
 function folded(series: readonly ServiceExchange[]): readonly ServiceExchange[] {
   const [first] = series;
   if (first === undefined || series.length < foldedMin) return series;
-  const repeats = { times: series.length, untilUs: series.at(-1)?.atUs ?? 0 };
+  const repeats = { times: series.length, untilUs: series.at(-1)?.flights.at(-1)?.atUs ?? 0 };
   return [{ ...first, flights: first.flights.map((flight) => ({ ...flight, repeats })) }];
 }
 

@@ -92,6 +92,8 @@ export type Step = {
   readonly text: string;
   /** A few words for the diagram. */
   readonly label: string;
+  /** Set for a message to or from a backing service. */
+  readonly isOfService?: true;
   /** Why a message is lost. */
   readonly loss?: string;
   readonly remarks: readonly string[];

@@ -1,10 +1,9 @@
 /** The steps of the commands to backing services. */
 
-import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { shortened } from "../../../base/words.ts";
 import { spanOf } from "../../verdict/answers.ts";
-import { withShortIds } from "../../verdict/body-text.ts";
+import { backingPartText } from "../../verdict/body-text.ts";
 import type { ServiceExchange, ShownFlight } from "../../verdict/service-exchanges.ts";
 import { serviceTrafficOf } from "../../verdict/service-traffic.ts";
 import { labelLengthMax } from "./call-steps.ts";
@@ -23,15 +22,15 @@ export function serviceSteps({ events, calls: history }: StoredRecords, focus: F
 }
 
 function serviceStepOf(flight: ShownFlight, { node, message }: ServiceExchange): Step {
-  const step = stepOf(flight);
-  const wordsOf = (text = "") => ({
-    text: printable(text),
-    label: shortened(printable(withShortIds(text)), labelLengthMax),
+  const step: Step = { ...stepOf(flight), isOfService: true };
+  const wordsOf = (text?: string) => ({
+    text: backingPartText(text),
+    label: shortened(backingPartText(text), labelLengthMax),
   });
   const [command, reply] = [wordsOf(message.command), wordsOf(message.reply)];
   if (flight.isJoined === true) return { ...step, ...command, kind: "message", from: node, to: flight.by, reply };
   if (flight.by === node) return { ...step, ...command };
   const executed =
     flight.lost === null || message.command === undefined ? [] : [`${flight.by} has executed the command`];
-  return { ...step, label: reply.label, remarks: [...step.remarks, ...executed] };
+  return { ...step, kind: "reply", label: reply.label, remarks: [...step.remarks, ...executed] };
 }

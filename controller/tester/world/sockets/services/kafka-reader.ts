@@ -84,7 +84,10 @@ export class KafkaReader implements ProtocolReader {
       case "listOffsets":
         return described(request, plain, ({ topics }) => ({ text: offsetsText(topics) }));
       case "joinGroup":
-        return described(request, plain, ({ generation }) => ({ text: `generation ${generation}` }));
+        return described(request, { ...plain, isRoutine: true }, ({ generation }) => ({
+          text: `generation ${generation}`,
+          isRoutine: false,
+        }));
       case "syncGroup":
         return described(request, plain, ({ assignment }) => {
           const topics = assignmentPayload.decode(assignment)?.topics ?? [];
@@ -135,7 +138,7 @@ function described<Name extends KafkaRequest["name"]>(
       const [error] = errorsIn(response);
       if (error === undefined) return reply;
       const name = errorName(errors, error);
-      if (reply.isRoutine === false) return { ...reply, text: `${reply.text}, ${name}` };
+      if (reply.subject !== undefined) return { ...reply, text: `${reply.text}, ${name}` };
       // Clients look for brokers again and again, and join a group in two steps.
       const isRoutine = ["metadata", "findCoordinator"].includes(request.name) || error === errors.memberIdRequired;
       const isPartial = request.name === "produce" && /offset \d/.test(reply.text);

@@ -14,7 +14,7 @@ type RedisCommand = Command & { readonly name: string; readonly first: string | 
 const routineNames = /^(?:AUTH|CLIENT|COMMAND|HELLO|INFO|MULTI|PING|QUIT|READONLY|SCRIPT|SELECT)$/;
 /** Commands whose arguments may have a password, and how many of them are safe to show. An error may quote the others. */
 const safeArguments = new Map(Object.entries({ AUTH: 0, HELLO: 1, ACL: 1, CONFIG: 2, MIGRATE: 3, SENTINEL: 2 }));
-const scriptLengthMax = 48;
+const scriptLengthMax = 32;
 const errorBytesMax = 200;
 /** A flat list is bounded by `listText`, but nested ones are not. */
 const depthMax = 3;

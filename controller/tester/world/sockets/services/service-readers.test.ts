@@ -65,10 +65,10 @@ describe("Redis", () => {
     const byHash = commands("EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0");
     const sent = byHash + command("EVAL", "return 1", "0") + byHash + command("EVAL", long, "1", "my lock", "n0");
     expect(read("redis", [sent, "-NOSCRIPT No\r\n:1\r\n:1\r\n:0\r\n"])).toEqual([
-      "[EVALSHA e0e1f9fabfc9d4800c877a703b823ac0578ff8db 0 → NOSCRIPT No]",
+      "[EVALSHA e0e1…f8db 0 → NOSCRIPT No]",
       'EVAL "return 1" 0 → 1',
       'EVALSHA "return 1" 0 → 1',
-      `EVAL "if redis.call('get', KEYS[1]) == ARGV[1] then r…" 1 "my lock" n0 → 0`,
+      `EVAL "if redis.call('get', KEYS[1]) =…" 1 "my lock" n0 → 0`,
     ]);
   });
 
