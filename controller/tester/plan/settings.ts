@@ -77,6 +77,8 @@ export type Swarm = {
   readonly rushes: boolean;
   /** Whether its first faults must outlast timeouts. Otherwise their lengths are drawn. */
   readonly outlasts: boolean;
+  /** If set, those faults hit this many nodes in turn. Which node holds a session's lock or partition is not known. */
+  readonly outlastedNodes?: number;
 };
 
 /** The settings that the runs of a test share. */

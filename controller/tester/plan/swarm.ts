@@ -8,6 +8,7 @@
 
 import { createRandom, shuffled } from "../../../device/random.ts";
 import { whyImpossible } from "../../experiment/fault-kinds.ts";
+import { hasBackingLinks } from "../../experiment/programs/backing.ts";
 import type { NodeFaultKind } from "./faults/kinds.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
 import type { RunSettings, TestSettings } from "./settings.ts";
@@ -44,6 +45,12 @@ const long: Tempo = { seconds: 90, intervalSeconds: 20, requests: 150 };
 const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
 /** The same, with time for work that a node does only now and then. */
 const uptime: Tempo = { seconds: 70, intervalSeconds: 120, requests: 120 };
+
+/** Replaces `long` for nodes with backing services. Each node in turn is away for 63 s, longer than the default session of any client. */
+function outlastingSessions(nodes: number): Tempo {
+  const intervalSeconds = 36;
+  return { seconds: intervalSeconds * (2 * nodes + 1), intervalSeconds, requests: 50 * (nodes + 1) };
+}
 
 type Profile = {
   readonly tempo: Tempo;
@@ -93,6 +100,7 @@ const requestShares = { min: 0.2, max: 10, maxIfSlow: 75 } as const;
 const intervalsMin = 4;
 /** A failure is repeated as an experiment, which allows no more. */
 const clientsMax = 100;
+const outlastedNodesMax = 5;
 const secondUs = 1_000_000;
 
 /** The seeds of a series, and their draws. A seed gives the same run in whichever series it is. */
@@ -122,7 +130,10 @@ function profilesFor(possible: readonly NodeFaultKind[]): readonly Profile[] {
 
 function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKind[], basis: SwarmBasis): Draw {
   const { settings, fixed } = basis;
-  const { tempo, kinds, isMixed, victim, fileStops = 0 } = profile;
+  const { kinds, isMixed, victim, fileStops = 0 } = profile;
+  const hasSessions = profile.tempo === long && kinds.length > 0 && hasBackingLinks(settings.backing);
+  const outlastedNodes = Math.min(settings.bench.boards.length, outlastedNodesMax);
+  const tempo = hasSessions ? outlastingSessions(outlastedNodes) : profile.tempo;
   const random = createRandom(seed).fork("swarm");
   const others = possible.filter((other) => !kinds.includes(other) && !restartingKinds.includes(other));
   const added = isMixed ? shuffled(others, random).slice(0, random.between(1, 3)) : [];
@@ -149,7 +160,8 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
       stopsAtReplacements: tempo === uptime,
       victim: victim && { hub, follower }[victim],
       rushes: !fixed.includes("requestsPerSecond"),
-      outlasts: variesLengths && tempo === long,
+      outlasts: variesLengths && profile.tempo === long,
+      ...(variesLengths && hasSessions && { outlastedNodes }),
     },
   };
 }
@@ -158,11 +170,12 @@ function drawRun(profile: Profile, seed: number, possible: readonly NodeFaultKin
 function fitted(tempo: Tempo, { settings, fixed, warmUpUs }: SwarmBasis): Tempo {
   const { requestsPerSecond: rate, faultIntervalUs } = settings;
   const warmUpSeconds = warmUpUs / secondUs;
-  let seconds = Math.min(tempo.seconds * Math.max(1, warmUpSeconds / usualWarmUpSeconds), long.seconds);
+  const secondsMax = Math.max(tempo.seconds, long.seconds);
+  let seconds = Math.min(tempo.seconds * Math.max(1, warmUpSeconds / usualWarmUpSeconds), secondsMax);
   if (fixed.includes("requestsPerSecond") && rate > 0) {
     const secondsFor = (share: number): number => (share * tempo.requests) / rate;
-    const shareMax = tempo === long || tempo === uptime ? requestShares.maxIfSlow : requestShares.max;
-    seconds = Math.min(Math.max(seconds, secondsFor(requestShares.min)), secondsFor(shareMax), long.seconds);
+    const shareMax = tempo.seconds >= uptime.seconds ? requestShares.maxIfSlow : requestShares.max;
+    seconds = Math.min(Math.max(seconds, secondsFor(requestShares.min)), secondsFor(shareMax), secondsMax);
   }
   if (fixed.includes("faultIntervalUs")) seconds = Math.max(seconds, (intervalsMin * faultIntervalUs) / secondUs);
   seconds = Math.ceil(Math.max(seconds, 2 * warmUpSeconds));

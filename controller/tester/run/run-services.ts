@@ -1,16 +1,15 @@
 /** Joins the simulated backing services to a run: their ports, their failovers, and what they mean for the verdict. */
 
-import type { Random } from "../../../device/random.ts";
 import type { EventQueue } from "../../../sim/kernel/queue.ts";
 import { serviceHostsOf } from "../programs/service-hosts.ts";
 import { lackSentence } from "../world/backing/lacks.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
-import { ServicePorts } from "../world/backing/service-ports.ts";
+import { type PortParts, ServicePorts } from "../world/backing/service-ports.ts";
 import type { BackingServices } from "../world/backing/services.ts";
 import type { DirectedSettings } from "./director.ts";
 
 /** The parts of a run that its services use. */
-export type ServiceParts = { readonly queue: EventQueue; readonly links: BackingLinks; readonly random: Random };
+export type ServiceParts = { readonly queue: EventQueue } & Pick<PortParts, "links" | "random" | "onReply">;
 
 /** The services of one run. */
 export class RunServices {

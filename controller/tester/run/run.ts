@@ -128,6 +128,7 @@ export class Run {
       queue: world.queue,
       links,
       random: forDelays("resets") ?? random.fork("resets"),
+      onReply: (reply) => this.#faults.noteReply(reply),
     });
     this.#sockets = new RunSockets(settings, {
       services: this.#services,

@@ -65,6 +65,13 @@ export function castFault(shape: Shape, cast: Cast): CastFault {
   }
 }
 
+/** A node that the fault will hit; `undefined` if that is drawn later. */
+export function certainMemberOf(shape: Shape, { nodes, sparesMajority }: Cast): string | undefined {
+  if (!("of" in shape) || shape.of === "half") return undefined;
+  const sparesLeader = shape.of.startsWith("follower") && !(sparesMajority && shape.of === "followers' majority");
+  return nodes.at(sparesLeader ? -1 : 0);
+}
+
 /** Whether there is a cable between every two nodes. */
 export function isMesh({ boards, switches, cables }: Bench): boolean {
   return switches.length === 0 && cables.length === (boards.length * (boards.length - 1)) / 2;

@@ -20,7 +20,8 @@ import type { Fault } from "../../../experiment/model.ts";
 import { hasBackingLinks } from "../../../experiment/programs/backing.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { RunSettings, TestSettings } from "../settings.ts";
-import { type Cast, type CastFault, castFault } from "./cast.ts";
+import { type Aim, Aims, type ServiceReply } from "./aim.ts";
+import { type Cast, type CastFault, castFault, certainMemberOf } from "./cast.ts";
 import { noteTried, type Tried } from "./exploration.ts";
 import { type EndPeriod, FaultRecord } from "./fault-record.ts";
 import {
@@ -40,6 +41,8 @@ type PlannedChange = {
   awaits: Awaited | undefined;
   /** Whether a rush of requests must still precede it. */
   needsRush?: boolean;
+  /** Set until the change has begun to wait for its aim, which is a reply to this node. */
+  aimedAt?: { readonly node: string; readonly kind: NodeFaultKind } | undefined;
   make(view: RunView, atUs: number): FaultChange | null;
 };
 
@@ -93,6 +96,9 @@ export class Nemesis implements FaultPlan {
   /** As measured before the present scene. */
   #startUpUs = 0;
   #ids = 0;
+  readonly #aims = new Aims();
+  /** Set while the first change waits for a reply. It is then due at `untilUs`, which that reply lowers. */
+  #aim: (Aim & { readonly node: string; untilUs: number }) | null = null;
 
   /** @param cutsCables See `Cast`. */
   constructor(settings: RunSettings, injector: FaultInjector, cutsCables: boolean) {
@@ -125,16 +131,19 @@ export class Nemesis implements FaultPlan {
   }
 
   get nextUs(): number | null {
-    return this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
+    return this.#aim?.untilUs ?? this.#changes[0]?.atUs ?? (this.#sceneUs < this.endUs ? this.#sceneUs : null);
   }
 
   take(view: RunView): FaultChange | null {
     const [change] = this.#changes;
+    if (change !== undefined && this.#aim !== null) this.#delay(this.#aim.untilUs - change.atUs);
+    this.#aim = null;
     const awaited = change === undefined ? "service" : change.awaits;
     const isEarly = change === undefined && view.isSettling === true;
     if (isEarly || (awaited !== undefined && this.#watch.mustWait(awaited, change?.atUs ?? this.#sceneUs, view))) {
       this.#delay(pollEveryUs);
     } else if (change === undefined) this.#beginScene(view);
+    else if (change.aimedAt !== undefined) this.#beginAim(change, change.aimedAt);
     else if (change.needsRush === true && view.rush !== undefined) {
       Object.assign(change, { needsRush: false, awaits: undefined });
       this.#delay(view.rush());
@@ -144,6 +153,24 @@ export class Nemesis implements FaultPlan {
       return change.make(view, change.atUs);
     }
     return null;
+  }
+
+  noteReply(reply: ServiceReply): boolean {
+    const aim = this.#aim;
+    this.#aims.note(reply);
+    if (aim?.node !== reply.node || aim.answers !== reply.answers || reply[aim.after] >= aim.untilUs) return false;
+    aim.untilUs = reply[aim.after] + 1;
+    return true;
+  }
+
+  #beginAim(change: PlannedChange, { node, kind }: NonNullable<PlannedChange["aimedAt"]>): void {
+    const aim = this.#aims.next(kind);
+    change.aimedAt = undefined;
+    if (aim === null) return;
+    Object.assign(change, { needsRush: false, awaits: undefined });
+    // The fault must still begin before the end of the run.
+    const waitUs = Math.min(this.#settings.faultIntervalUs, Math.floor((this.endUs - change.atUs) / 2));
+    this.#aim = { ...aim, node, untilUs: change.atUs + waitUs };
   }
 
   #delay(byUs: number): void {
@@ -167,7 +194,8 @@ export class Nemesis implements FaultPlan {
       const writesFrom = hasAllFaults === true ? shape.writesFrom : losesData ? from : undefined;
       if (writesFrom !== undefined && !shape.isRepeat)
         this.#addWrites(timeOf(writesFrom), timeOf(loopEnd ?? (hasAllFaults === true ? to : from + 0.5)));
-      this.#add(shape, timeOf(from), timeOf(to), (view, atUs) => {
+      const node = place === 0 && cast.hasBacking ? certainMemberOf(shape, cast) : undefined;
+      this.#add(shape, [timeOf(from), timeOf(to)], node, (view, atUs) => {
         if ((moment === "election" || moment === "service") && !keepsCast) cast = this.#castAround(view, atUs);
         noteTried(this.#tried, scene, place);
         return castFault(shape, cast);
@@ -183,8 +211,9 @@ export class Nemesis implements FaultPlan {
     const random = this.#random;
     const [standIn = ""] = this.#standIns;
     // The long faults of a leader and of its follower must hit two different nodes.
-    if (swarm?.outlasts !== true) this.#standIns.push(...this.#standIns.splice(0, 1));
-    const leader = swarm?.victim ?? known ?? findHub?.() ?? standIn;
+    const takesTurns = swarm?.outlastedNodes !== undefined;
+    if (swarm?.outlasts !== true || takesTurns) this.#standIns.push(...this.#standIns.splice(0, 1));
+    const leader = takesTurns ? standIn : (swarm?.victim ?? known ?? findHub?.() ?? standIn);
     const followers = this.#standIns.filter((node) => node !== leader);
     const nodes = [leader, ...shuffled(followers, random)];
     this.#victim ??= leader;
@@ -205,8 +234,16 @@ export class Nemesis implements FaultPlan {
     }
   }
 
-  /** @param castAtBegin Chooses the nodes, which may depend on an election within the scene. */
-  #add(shape: Shape, beginUs: number, endUs: number, castAtBegin: (view: RunView, atUs: number) => CastFault): void {
+  /**
+   * @param node The one whose replies the fault may be aimed at.
+   * @param castAtBegin Chooses the nodes, which may depend on an election within the scene.
+   */
+  #add(
+    shape: Shape,
+    [beginUs, endUs]: readonly [number, number],
+    node: string | undefined,
+    castAtBegin: (view: RunView, atUs: number) => CastFault,
+  ): void {
     const { kind, moment, awaitsFailover, writesFrom } = shape;
     const id = ++this.#ids;
     const occurrenceOf = (fault: Fault): Occurrence => ({ id: ++this.#ids, fault, times: 0, beginUs, endUs, line: 0 });
@@ -230,9 +267,10 @@ export class Nemesis implements FaultPlan {
       return { id, actions, begins: null, ends: true };
     };
     const awaits = writesFrom === undefined ? moment && awaitedAt[moment] : undefined;
+    const aimedAt = node === undefined ? undefined : { node, kind };
     // A bit flips in a moment, and its server starts again at once.
     this.#changes.push(
-      { atUs: beginUs, awaits, needsRush: moment !== "together" && !shape.isRepeat, make: begin },
+      { atUs: beginUs, awaits, aimedAt, needsRush: moment !== "together" && !shape.isRepeat, make: begin },
       { atUs: kind === "bit-rot" ? beginUs : endUs, awaits: awaitsFailover && "service", make: end },
     );
   }

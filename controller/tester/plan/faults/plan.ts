@@ -1,6 +1,7 @@
 /** The faults of a run as a sequence of changes, which the simulator and the boards carry out. */
 
 import type { BenchAction } from "../../../base/bench-action.ts";
+import type { ServiceReply } from "./aim.ts";
 import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";
 
 /** What a plan can know of the running nodes, and ask of their clients. */
@@ -42,4 +43,6 @@ export type FaultPlan = {
   readonly drawn?: readonly DrawnEntry[];
   /** The change that is due; `null` while a fault waits. */
   take(view: RunView): FaultChange | null;
+  /** A simulated backing service sends a reply to a node. Returns whether `nextUs` has changed. */
+  noteReply?(reply: ServiceReply): boolean;
 };

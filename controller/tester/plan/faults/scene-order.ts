@@ -80,7 +80,7 @@ function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawin
 
 /** The first kind is the run's main one. It begins with its long faults, or the known scenes that combine it with the others. */
 function* swarmOpening(
-  { outlasts }: Swarm,
+  { outlasts, outlastedNodes }: Swarm,
   kinds: readonly NodeFaultKind[],
   drawingOf: DrawingOf,
 ): Iterable<FaultGroup> {
@@ -88,7 +88,8 @@ function* swarmOpening(
   const combined = [...main.flatMap((kind) => scenesOf(kind, kinds)), restartWithOldClock].filter(
     (scene) => scene.length > 1 && scene.every(({ kind }) => kinds.includes(kind)),
   );
-  const known = outlasts === true ? outlastingScenes(drawingOf(kinds).sparesMajority ? main : kinds) : combined;
+  const known =
+    outlasts === true ? outlastingScenes(drawingOf(kinds).sparesMajority ? main : kinds, outlastedNodes) : combined;
   yield* known.length > 0 ? known : onceEach(main, drawingOf);
   yield* onceEach(kinds.slice(1), drawingOf);
 }

@@ -171,11 +171,16 @@ export const restartWithOldClock: FaultGroup = [
 /** A node that starts while another is gone may give up on it for good. */
 const coldStart: Shape = { kind: "crash", of: "follower", during: [0.15, 0.16] };
 
-/** The first kind takes the leader away for almost two intervals, and then a follower. None if it does not hit single nodes. */
-export function outlastingScenes([kind, ...others]: readonly NodeFaultKind[]): readonly FaultGroup[] {
-  return (["leader", "follower"] as const).flatMap((of): FaultGroup[] => {
+/**
+ * The first kind takes the leader away for almost two intervals, and then a follower. None if it does not hit single nodes.
+ *
+ * @param turns See `Swarm.outlastedNodes`.
+ */
+export function outlastingScenes([kind, ...others]: readonly NodeFaultKind[], turns?: number): readonly FaultGroup[] {
+  const groups: readonly Group[] = turns === undefined ? ["leader", "follower"] : Array(turns).fill("leader");
+  return groups.flatMap((of, at): FaultGroup[] => {
     const shape = shapes.find((each) => each.kind === kind && "of" in each && each.of === of);
-    const further = of === "leader" && others.includes(coldStart.kind) ? [coldStart] : [];
+    const further = at === 0 && others.includes(coldStart.kind) ? [coldStart] : [];
     return shape === undefined ? [] : [[{ ...shape, during: [0, 1.75] }, ...further]];
   });
 }

@@ -2,6 +2,7 @@
 
 import type { Place, StreamEvent } from "../../../../device/program/protocol/sockets.ts";
 import type { Random } from "../../../../device/random.ts";
+import type { ServiceReply } from "../../plan/faults/aim.ts";
 import type { ServiceHost } from "../../programs/service-hosts.ts";
 import type { Conversation } from "../sockets/conversation.ts";
 import { bytesOf, dataOf } from "../sockets/payload.ts";
@@ -16,6 +17,8 @@ export type PortParts = {
   readonly services: BackingServices;
   readonly links: BackingLinks;
   readonly random: Random;
+  /** Called when a reply leaves. */
+  onReply(reply: ServiceReply): void;
 };
 
 /** A connection that a node has begun. */
@@ -26,9 +29,14 @@ export type Caller = {
   readonly conversation: Conversation;
 };
 
+/** See `ServiceReply`. */
+const guardUsMax = 10_000;
+
 /** The ports of one run. */
 export class ServicePorts {
   readonly #parts: PortParts;
+  /** For each node whose latest reply was to a write: when that left. */
+  readonly #writtenUs = new Map<string, number>();
 
   constructor(parts: PortParts) {
     this.#parts = parts;
@@ -41,12 +49,16 @@ export class ServicePorts {
 
   /** Creates the end for a SYN; `null` if the port is closed. */
   accept(host: ServiceHost, port: number, { wire, node, place, conversation }: Caller): TcpEndpoint | null {
-    const { services, links, random } = this.#parts;
-    const received = (bytes: Uint8Array): void => {
+    const { services, links, random, onReply } = this.#parts;
+    const received = (bytes: Uint8Array, isAfterWrite: boolean): void => {
       if (links.isResetting(node) && random.chance(...resetChance)) {
         conversation.traceOfServer(dataOf(bytes)).lose("reset");
         endpoint.abort();
-      } else endpoint.write(dataOf(bytes));
+        return;
+      }
+      endpoint.write(dataOf(bytes));
+      const { nowUs: sentUs } = wire.queue;
+      onReply({ node, answers: this.#classify(node, isAfterWrite, sentUs), sentUs, arrivalUs: endpoint.lastArrivalUs });
     };
     const connection =
       port === host.port ? services.connect(host, { ...place, received, closed: () => endpoint.close() }) : null;
@@ -69,5 +81,12 @@ export class ServicePorts {
       onGone: () => connection.close(),
     });
     return endpoint;
+  }
+
+  #classify(node: string, isAfterWrite: boolean, nowUs: number): ServiceReply["answers"] {
+    const isGuarded = nowUs - (this.#writtenUs.get(node) ?? Number.NEGATIVE_INFINITY) <= guardUsMax;
+    if (isAfterWrite) this.#writtenUs.set(node, nowUs);
+    else this.#writtenUs.delete(node);
+    return isAfterWrite ? "write" : isGuarded ? "guarded read" : "read";
   }
 }

@@ -21,7 +21,8 @@ export type BackingServices = {
 
 /** The client's end of a connection. Neither function is called within a call of `connect` or of the connection. */
 export type ServiceClient = Place & {
-  received(bytes: Uint8Array): void;
+  /** @param isAfterWrite Whether Raft's log has grown since the client last sent something. */
+  received(bytes: Uint8Array, isAfterWrite: boolean): void;
   /** The service has closed the connection, or its board has crashed. */
   closed(): void;
 };

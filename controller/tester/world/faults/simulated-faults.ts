@@ -1,9 +1,11 @@
 /** Carries out the faults of a run in the simulator's world. */
 
 import type { Random } from "../../../../device/random.ts";
+import type { Ticket } from "../../../../sim/kernel/queue.ts";
 import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { createFaultInjector } from "../../../experiment/fault-injector.ts";
 import { faultActions } from "../../../experiment/planner/fault-actions.ts";
+import type { ServiceReply } from "../../plan/faults/aim.ts";
 import { ExperimentPlan } from "../../plan/faults/experiment-plan.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
@@ -22,6 +24,8 @@ export class SimulatedFaults {
   /** Whether a change follows all other events of its microsecond. Then it does not matter when it was planned. */
   readonly #comesLast: boolean;
   #zeroUs = 0;
+  /** The event for the next change of the plan, and the view for it; `null` before `begin`. */
+  #next: { readonly ticket: Ticket; readonly view: () => RunView } | null = null;
 
   constructor(settings: RunSettings, world: NodeWorld, random: Random, executor: Executor) {
     const { bench } = settings;
@@ -56,15 +60,24 @@ export class SimulatedFaults {
     return nowUs + plan.endUs;
   }
 
+  /** See `FaultPlan.noteReply`. These times are the world's. */
+  noteReply({ sentUs, arrivalUs, ...reply }: ServiceReply): void {
+    const times = { sentUs: sentUs - this.#zeroUs, arrivalUs: arrivalUs - this.#zeroUs };
+    if (this.#next === null || this.plan.noteReply?.({ ...reply, ...times }) !== true) return;
+    this.#world.queue.cancel(this.#next.ticket);
+    this.#follow(this.#next.view);
+  }
+
   #follow(view: () => RunView): void {
     const { nextUs } = this.plan;
     if (nextUs === null) return;
     const { queue } = this.#world;
-    queue.at(this.#zeroUs + nextUs, () => {
+    const ticket = queue.at(this.#zeroUs + nextUs, () => {
       const change = this.#comesLast && queue.nextUs === queue.nowUs ? null : this.plan.take(view());
       if (change !== null) this.#carryOut(change);
       this.#follow(view);
     });
+    this.#next = { ticket, view };
   }
 
   #carryOut({ id, actions, begins, ends }: FaultChange): void {

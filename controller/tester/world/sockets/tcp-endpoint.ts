@@ -103,6 +103,11 @@ export class TcpEndpoint {
     return this.#peer === null ? false : this.#peer.#isCutShort;
   }
 
+  /** When its latest packet arrives, if no fault affects that. */
+  get lastArrivalUs(): number {
+    return this.#lastArrivalUs;
+  }
+
   connect(findPeer: () => TcpEndpoint | null, trace?: PacketTrace): void {
     this.#findPeer = findPeer;
     this.#send({ kind: "connected" }, trace);

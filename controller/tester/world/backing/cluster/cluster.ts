@@ -47,13 +47,22 @@ export class Cluster implements BackingServices {
     const pass = (event: () => void): void => {
       this.#queue.at(this.#boards.world.nowUs - this.#boards.beginUs, () => this.#onCrash.has(onCrash) && event());
     };
+    const { invariants } = this.#boards.world;
+    let askedAtIndex = 0;
     const stream = this.#boards.connect(host.service, board, {
-      received: (bytes) => pass(() => client.received(bytes)),
+      received: (bytes) => {
+        const isAfterWrite = invariants.committedIndex > askedAtIndex;
+        pass(() => client.received(bytes, isAfterWrite));
+      },
       closed: () => pass(() => this.#onCrash.delete(onCrash) && client.closed()),
     });
     this.#onCrash.add(onCrash);
     return {
-      write: (bytes) => this.#act(() => stream.write(bytes)),
+      write: (bytes) =>
+        this.#act(() => {
+          askedAtIndex = invariants.committedIndex;
+          stream.write(bytes);
+        }),
       close: () => this.#onCrash.delete(onCrash) && this.#act(() => stream.end()),
     };
   }
