@@ -6,7 +6,7 @@ import { cjsonLibrary } from "./cjson.ts";
 import { cmsgpackLibrary } from "./cmsgpack.ts";
 import { pushReply, ReplyReader } from "./conversions.ts";
 import { defaultJsonSettings, type JsonSettings } from "./json-settings.ts";
-import { bitLibrary, type RandomState, randomLibrary, wideFormat, wideToNumber } from "./numbers.ts";
+import { bitLibrary, type RandomState, randomLibrary, seededState, wideFormat, wideToNumber } from "./numbers.ts";
 import { prelude } from "./prelude.ts";
 import { type Call, protectedCall, redisLibrary } from "./redis-library.ts";
 import {
@@ -68,10 +68,10 @@ export class Interpreter {
   }
 
   /** Returns the script's reply, which may be an error. */
-  run(source: Source, keys: readonly string[], values: readonly string[]): Reply {
+  run(source: Source, keys: readonly string[], values: readonly string[], seed?: number): Reply {
     const L = this.#state;
     this.#restore();
-    this.#script = initialState();
+    this.#script = { ...initialState(), seeded: seed === undefined ? null : seededState(seed) };
     c.lua_pushvalue(L, slots.begin);
     for (const argument of [source.sha, keys, values]) pushReply(L, argument, 2);
     c.lua_call(L, 3, 1);

@@ -27,7 +27,7 @@ function handle(message: ToLua): FromLua {
       case "compile":
         return { kind: "done", reply: interpreter.compile(message) };
       case "run":
-        return { kind: "done", reply: interpreter.run(message, message.keys, message.values) };
+        return { kind: "done", reply: interpreter.run(message, message.keys, message.values, message.seed) };
     }
   } catch (error) {
     return { kind: "failed", reason: reasonOf(error) };

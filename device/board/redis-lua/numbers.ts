@@ -70,6 +70,11 @@ export function wideToNumber(toNumber: LuaFunction): LuaFunction {
 /** The state of POSIX's `lrand48`. */
 export type RandomState = { state: bigint };
 
+/** The state after `srand48`. */
+export function seededState(seed: number): RandomState {
+  return { state: (BigInt(seed >>> 0) << 16n) + 0x330en };
+}
+
 /** `math.random` and `math.randomseed`, which yield the same numbers as in Redis. `seeded` belongs to the running script. */
 export function randomLibrary(script: () => { seeded: RandomState | null }): Library {
   const unseeded: RandomState = { state: 0x1234_abcd_330en };
@@ -87,7 +92,7 @@ export function randomLibrary(script: () => { seeded: RandomState | null }): Lib
       return push(L, Math.floor(fraction * (high - low + 1)) + low);
     },
     randomseed: (L) => {
-      script().seeded = { state: (BigInt(integerAt(L, 1) >>> 0) << 16n) + 0x330en };
+      script().seeded = seededState(integerAt(L, 1));
       return 0;
     },
   };

@@ -9,7 +9,8 @@ export type Source = { readonly sha: string; readonly body: string };
 export type ToLua =
   /** Ends with `done` and the SHA-1, or with the syntax error. */
   | ({ readonly kind: "compile" } & Source)
-  | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request } & Source)
+  /** With a `seed`, `math.random` does not depend on earlier scripts. */
+  | ({ readonly kind: "run"; readonly keys: Request; readonly values: Request; readonly seed?: number } & Source)
   /** Answers a `LuaCall`. */
   | readonly [reply: Reply];
 

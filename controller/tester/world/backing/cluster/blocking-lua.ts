@@ -4,13 +4,14 @@ import { basename, dirname } from "node:path";
 import { Threads } from "../../../../../device/board/gateways/threads.ts";
 import type { Thread } from "../../../../../device/gateway/gateway.ts";
 import { isList, type Json, objectOr } from "../../../../../device/json.ts";
+import type { Random } from "../../../../../device/random.ts";
 
 /** In real time. A real board allows 2 s, but a busy machine must not end a script that it would have let finish. */
 const scriptMsMax = 5_000;
 const startMsMax = 60_000;
 
-/** One thread for all boards and runs, since a script runs to its end at once, and leaves nothing behind. */
-export class BlockingLua implements Thread {
+/** One thread for all boards and runs, since a script runs to its end at once. */
+export class BlockingLua {
   readonly #threads: Threads;
   readonly #program: string;
   /** `null` until the first script, and after one that has not ended regularly. */
@@ -24,14 +25,21 @@ export class BlockingLua implements Thread {
     this.#program = basename(file, ".mjs");
   }
 
-  send(message: Json): void {
+  /** The thread as one board sees it. Each script gets a seed, or its random numbers would depend on earlier runs. */
+  threadFor(random: Random): Thread {
+    const seeded = (message: Json): Json =>
+      isList(message) ? message : { ...objectOr(message), seed: random.between(0, 2 ** 31) };
+    return { send: (message) => this.#send(seeded(message)), receive: () => this.#receive(), stop: () => this.#stop() };
+  }
+
+  #send(message: Json): void {
     this.#thread ??= this.#start();
     this.#deadlineMs ??= performance.now() + scriptMsMax;
     this.#thread.send(message);
   }
 
   /** Always has a message, and never `ready`. */
-  receive(): Json {
+  #receive(): Json {
     const message = this.#thread === null ? undefined : receiveUntil(this.#thread, this.#deadlineMs ?? 0);
     if (message === undefined) return { kind: "failed", reason: "it does not end" };
     if (!isList(message) && objectOr(message)["kind"] === "done") this.#deadlineMs = null;
@@ -39,7 +47,7 @@ export class BlockingLua implements Thread {
   }
 
   /** An idle thread stays for the next gateway. */
-  stop(): void {
+  #stop(): void {
     if (this.#deadlineMs === null) return;
     this.#thread?.stop();
     this.#thread = null;

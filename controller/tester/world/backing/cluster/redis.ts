@@ -19,8 +19,10 @@ export async function loadOffer(): Promise<Offer> {
   return {
     service: "redis",
     machines: [() => new CacheMachine()],
-    createGateway: (host) =>
-      redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => lua }, redisSettings),
+    createGateway(host) {
+      const thread = lua.threadFor(host.random.fork("lua"));
+      return redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => thread }, redisSettings);
+    },
     start: {
       request: firstRequests.redis,
       hasStarted: (board) => candidatesOf(board).length === serviceBoardCount,

@@ -1,0 +1,66 @@
+import { expect, test } from "vitest";
+import { EventQueue } from "../../../../../sim/kernel/queue.ts";
+import { serviceHostsOf } from "../../../programs/service-hosts.ts";
+import { loadServices } from "./index.ts";
+
+const startServices = await loadServices(["redis"]);
+const secondUs = 1_000_000;
+
+/** The Redis of a new run. `ask` sends an inline command on a new connection, and returns `null` if that is refused. */
+function startRedis(seed = 1) {
+  const queue = new EventQueue();
+  const services = startServices(queue, seed);
+  const wait = (durationUs: number): void => {
+    const untilUs = queue.nowUs + durationUs;
+    queue.at(untilUs, () => undefined);
+    while (queue.stepUntil(untilUs));
+  };
+  const ask = (command: string): string | null => {
+    let reply = "";
+    const received = (bytes: Uint8Array): void => {
+      reply += Buffer.from(bytes).toString();
+    };
+    const client = { address: "10.80.0.1", port: 40_000, received, closed: () => undefined };
+    const [connection] = serviceHostsOf(["redis"]).map((host) => services.connect(host, client));
+    connection?.write(Buffer.from(`${command}\r\n`));
+    wait(10_000);
+    connection?.close();
+    return connection ? reply.trim().replaceAll("\r\n", " ") : null;
+  };
+  return { services, wait, ask };
+}
+
+test("each run has an empty Redis, whose clock is that of the nodes", () => {
+  expect(startRedis().ask("SET a 1")).toBe("+OK");
+  const { ask, wait } = startRedis();
+  wait(20 * secondUs);
+  expect(ask("TIME")).toMatch(`*2 $10 ${Date.UTC(2030, 0, 1) / 1_000 + 20} `);
+  expect(ask("EXISTS a")).toBe(":0");
+});
+
+test("after a failover the same address has all confirmed writes, and keys have aged meanwhile", () => {
+  const { services, ask, wait } = startRedis();
+  for (const command of ["SET kept 1", "SET early 1 PX 4900", "SET late 1 PX 5500"]) expect(ask(command)).toBe("+OK");
+  services.setFailover(true);
+  expect(ask("PING")).toBeNull();
+  wait(5 * secondUs);
+  expect(ask("MGET kept early late")).toBe("*3 $1 1 $-1 $1 1");
+  expect(services.failure).toBeNull();
+});
+
+test("the random numbers of scripts depend on the seed, and not on earlier runs", () => {
+  const draw = (seed: number) => {
+    const { ask } = startRedis(seed);
+    return [1, 2].map(() => ask('EVAL "return math.random(1000000000)" 0'));
+  };
+  const [first, other, again] = [1, 2, 1].map(draw);
+  expect(again).toEqual(first);
+  expect(new Set([first, other].flat()).size).toBe(4);
+});
+
+test("a command that only the real Redis has is a lack, but a client's probe or a typo is not", () => {
+  const { services, ask } = startRedis();
+  for (const command of ["CLIENT MAINT_NOTIFICATIONS ON", "GETT a", "XADD orders * a 1"])
+    expect(ask(command)).toMatch(/^-ERR/);
+  expect(services.lacks).toEqual([expect.stringContaining("XADD")]);
+});
