@@ -18,6 +18,15 @@ const realWait = promises.setTimeout;
 const timersById = new Map();
 let lastId = 0;
 
+/**
+ * For each connection, kafkajs sets a timer to 1970 again and again, which Node runs after 1 ms. Those turns would take nearly all
+ * the time of a test. So such a timer waits twice as long as the one that has set it, as timers may. Only runs with backing
+ * services do this, since stored runs without them must replay.
+ */
+const spinning = { isSlowed: "ADRIFT_SERVICES" in process.env, delayMsBelow: -1e12, delayMsMax: 500 };
+/** The delay of the running timer if it is one of those; otherwise 0. */
+let spunMs = 0;
+
 class Timeout {
   /** Whether it has ended or was closed. Node does not document this field, but programs read it. */
   _destroyed = false;
@@ -26,6 +35,7 @@ class Timeout {
   #callback;
   #delayMs;
   #isRepeated;
+  #isSpinning;
   #hasRef = true;
   #isClosed = false;
   /** @type {Event | null} Its next expiry; `null` if there is none. */
@@ -42,6 +52,8 @@ class Timeout {
     this.#callback = callback.bind(this, ...args);
     const delayMs = Math.trunc(delay);
     this.#delayMs = delayMs >= 1 && delayMs < 2 ** 31 ? delayMs : 1;
+    this.#isSpinning = spinning.isSlowed && delayMs < spinning.delayMsBelow;
+    if (this.#isSpinning && spunMs > 0) this.#delayMs = Math.min(2 * spunMs, spinning.delayMsMax);
     this.refresh();
   }
 
@@ -107,9 +119,11 @@ class Timeout {
     if (event !== this.#event) return;
     this.#event = null;
     const startMs = agenda.nowMs;
+    spunMs = this.#isSpinning ? this.#delayMs : 0;
     try {
       this.#context.runInAsyncScope(this.#callback);
     } finally {
+      spunMs = 0;
       // As in Node, the next period counts from before the callback, but follows the timers that the callback has started.
       if (this.#isRepeated) this.#start(startMs);
       else if (this.#event === null) this.#end();
