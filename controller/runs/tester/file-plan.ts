@@ -9,6 +9,7 @@ import { faultsSpelledFor, type ProgramExperiment } from "../../experiment/progr
 import { nodeFaultKinds } from "../../tester/plan/faults/kinds.ts";
 import { benchOfNodes } from "../../tester/plan/find-bench.ts";
 import type { Workload } from "../../tester/plan/workloads/workload.ts";
+import { checkNodeNames } from "../../tester/programs/service-hosts.ts";
 import type { NodeProgramGiven, TestPlan } from "../../tester/test.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
 import { nodeNamesOf } from "./node-names.ts";
@@ -29,6 +30,7 @@ export function planOfFile(
   seed: number,
 ): TestPlan {
   const bench = benchOfNodes(benchFile, nodesIn(experiment));
+  checkNodeNames(bench, experiment.backing?.builtIn);
   const { recorded } = experiment;
   for (const list of ["leaders", "stops"] as const) {
     const stranger = recorded?.[list]?.find(({ node }) => bench.boards.every(({ name }) => name !== node));

@@ -8,6 +8,7 @@ import { backingOf } from "../../experiment/programs/backing.ts";
 import { benchOfNodes } from "../../tester/plan/find-bench.ts";
 import type { Latency, RunSettings } from "../../tester/plan/settings.ts";
 import type { Workload, WorkloadSettings } from "../../tester/plan/workloads/workload.ts";
+import { checkNodeNames } from "../../tester/programs/service-hosts.ts";
 import type { TestOptions } from "./test-options.ts";
 
 /** The settings of a test run, except for its seed. */
@@ -18,6 +19,7 @@ export function settingsOf(
   nodes = nodesOf(options),
 ): Omit<RunSettings, "seed" | "isRealTime"> {
   const bench = benchOfNodes(benchFile, nodes);
+  checkNodeNames(bench, options.with);
   const durationUs = Math.round(options.timeLimit * 1_000_000);
   const latency: Latency = { meanMs: options.latency, distribution: options.latencyDist };
   return {

@@ -1,6 +1,8 @@
 /** Where the nodes find the built-in backing services in the simulated network. */
 
 import type { ServicePlace } from "../../../device/program/protocol/sockets.ts";
+import type { Bench } from "../../../hardware/model.ts";
+import { UserError } from "../../base/shell.ts";
 import { type BuiltInService, builtInServices } from "../../experiment/programs/backing.ts";
 
 /** One address of a service. */
@@ -34,6 +36,14 @@ export function serviceHostsOf(services: readonly BuiltInService[]): readonly Se
       isOnLoopback: board === null,
     }));
   });
+}
+
+/** @throws {UserError} if a node has the host name of a service */
+export function checkNodeNames({ boards }: Bench, services: readonly BuiltInService[] = []): void {
+  const hosts = serviceHostsOf(services);
+  const node = boards.find(({ name }) => hosts.some((host) => host.name === name.toLowerCase()));
+  if (node !== undefined)
+    throw new UserError(`"${node.name}" is the host name of a backing service. Give the node another name.`);
 }
 
 /** The variables from which programs, and the preload, learn these addresses. */

@@ -22,7 +22,7 @@ import type { Transcript } from "../programs/process/transcript.ts";
 import type { StartServices } from "../world/backing/services.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
-import { AmplifiedFlood } from "../world/flood.ts";
+import { UnprovenFlood } from "../world/flood.ts";
 import { type KnownPorts, mayIgnorePort } from "../world/sockets/node-ports.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
@@ -138,7 +138,7 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   try {
     await driver.drive();
   } catch (error) {
-    if (error instanceof AmplifiedFlood)
+    if (error instanceof UnprovenFlood)
       return { ...driver.run.result(error), failure: null, benchFailure: error.message };
     if (error instanceof Abandoned) {
       // The records may be too large to store.

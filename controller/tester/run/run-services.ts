@@ -1,6 +1,7 @@
 /** Joins the simulated backing services to a run: their ports, their failovers, and what they mean for the verdict. */
 
 import type { EventQueue } from "../../../sim/kernel/queue.ts";
+import type { NodeFault } from "../plan/faults/kinds.ts";
 import { serviceHostsOf } from "../programs/service-hosts.ts";
 import { lackSentence } from "../world/backing/lacks.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
@@ -45,6 +46,16 @@ export class RunServices {
     if (this.#isFailingOver === this.links.isFailingOver) return;
     this.#isFailingOver = this.links.isFailingOver;
     this.#services.setFailover(this.#isFailingOver);
+  }
+
+  /** Marks a `reset` or a `failover` that has affected no connection, and so does not count. */
+  withReach(fault: NodeFault): NodeFault {
+    const { kind, fromUs, toUs } = fault;
+    const { resetsUs, connectionSpans } = this.ports;
+    const hasMissed =
+      (kind === "reset" && !resetsUs.some((atUs) => fromUs <= atUs && atUs <= toUs)) ||
+      (kind === "failover" && !connectionSpans.some((span) => span.fromUs <= toUs && fromUs <= span.toUs));
+    return hasMissed ? { ...fault, missedTraffic: true } : fault;
   }
 
   /** Why the run can have no verdict; `null` if the services have behaved as their originals do. */

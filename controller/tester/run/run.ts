@@ -243,7 +243,7 @@ export class Run {
       unsentRequests: load.unsent,
       script: load.script,
       events: world.log,
-      faults,
+      faults: faults.map((fault) => this.#services?.withReach(fault) ?? fault),
       idleFaults: [...idle, ...disks.idle],
       drawn: drawn && [...drawn, ...disks.drawn],
       bypasses: [...this.bypasses, ...disks.bypasses],

@@ -108,7 +108,7 @@ export function unreachedKinds(result: Recorded): readonly IdleFault[] {
     const ofKind = result.faults.filter((fault) => nemesisKind(fault.kind) === kind);
     return result.reachedBefore?.includes(kind) === true || ofKind.some(trafficTest(result))
       ? []
-      : { kind, why: noTraffic };
+      : { kind, why: result.touches === undefined ? noServiceTraffic : noTraffic };
   });
 }
 
@@ -116,9 +116,12 @@ const noTraffic =
   "it touched no traffic. In real time, it affects only the addresses in ADRIFT_PEERS, and those of --with and --outside. If the " +
   "nodes use these, raise --rate or --nemesis-interval";
 
+const noServiceTraffic =
+  "it affected no connection to the services of --with. If the nodes use these, raise --rate or --nemesis-interval";
+
 /** Returns a test of whether a fault has touched traffic, or need not. */
 function trafficTest(result: Recorded): (fault: NodeFault) => boolean {
-  if (result.touches === undefined) return () => true;
+  if (result.touches === undefined) return ({ missedTraffic }) => missedTraffic !== true;
   const ofFlights = flightsBetweenNodes(result).map(({ lost, atUs }) => ({
     by: lost === "cut" ? lost : "noise",
     atUs,
@@ -141,14 +144,14 @@ export function reachedFaults(result: Recorded): readonly NodeFault[] {
 
 /** Counts the effects of the faults that count. */
 export function faultEffects(
-  result: Recorded & Pick<RecordedRun, "diskStops" | "hasNetwork" | "totals">,
+  result: Recorded & Pick<RecordedRun, "diskStops" | "hasNetwork" | "totals" | "backing">,
 ): FaultEffects {
   if (result.totals !== undefined) return result.totals.effects;
   const faults = reachedFaults(result);
   const has = (...kinds: readonly string[]): boolean => faults.some(({ kind }) => kinds.includes(nemesisKind(kind)));
   const noises = faults.filter(({ kind }) => kind === "noise");
   const isInNoise = ({ atUs }: Flight): boolean => noises.some(({ fromUs, toUs }) => fromUs <= atUs && atUs <= toUs);
-  const flights = flightsBetweenNodes(result);
+  const flights = flightsBetweenNodes({ ...result, nodes: [...result.nodes, ...(result.backing?.builtIn ?? [])] });
   const events = (wanted: string) => result.events.filter(({ kind }) => kind === wanted);
   // The end of the run kills each node once more, but does not start it again.
   const restarts = Math.max(0, events("starts").length - result.nodes.length);

@@ -24,8 +24,8 @@ const bouncing = { hops: 100, windowUs: 5_000_000, perNode: 10_000 } as const;
 /** The failure of nodes that send too much. */
 export class Flood extends Runaway {}
 
-/** A flood that noise may have caused: each duplicate is answered, and each answer is duplicated again. It proves no bug. */
-export class AmplifiedFlood extends Flood {}
+/** A flood that proves no bug. Noise may have caused it, if each duplicate is answered, or a backing service gets a bulk load. */
+export class UnprovenFlood extends Flood {}
 
 /** For this long after a duplicate, a burst between nodes may be its effect. */
 const amplifiedUs = secondUs;
@@ -33,7 +33,10 @@ const amplifiedUs = secondUs;
 /** Counts everything that the nodes of one run send. */
 export class FloodWatch {
   readonly #nodes: readonly string[];
-  readonly #limits: { readonly [Kind in "nodes" | "bouncing" | "services" | "clients" | "reports"]: RateLimit };
+  readonly #backing: readonly string[];
+  readonly #limits: {
+    readonly [Kind in "nodes" | "bouncing" | "services" | "backing" | "clients" | "reports"]: RateLimit;
+  };
   /** The length of the chain that a message between nodes ends. */
   readonly #hops = new WeakMap<Message, number>();
   /** By node: that length for the message of its latest turn. Empty in real time, where causes are unknown. */
@@ -49,6 +52,7 @@ export class FloodWatch {
     const max = Math.max(burst.messages, forRequests(burst.windowUs));
     const othersMax = othersFactor * max;
     this.#nodes = bench.boards.map(({ name }) => name);
+    this.#backing = settings.backing?.builtIn ?? [];
     this.#limits = {
       nodes: new RateLimit(
         max,
@@ -61,6 +65,13 @@ export class FloodWatch {
         burst.windowUs,
         "requests to services",
         "Does each answer cause several new requests?",
+      ),
+      backing: new RateLimit(
+        othersMax,
+        burst.windowUs,
+        "commands to their backing services",
+        "That is more than the simulator can record. If it is intended, send fewer in a test, or use --outside.",
+        UnprovenFlood,
       ),
       clients: new RateLimit(othersMax, secondUs, "messages to clients", "Is a request answered again and again?"),
       reports: new RateLimit(othersMax, secondUs, "reports", "Report only what has changed."),
@@ -86,6 +97,11 @@ export class FloodWatch {
   count(node: string, message: Message, nowUs: number): void {
     const limits = this.#limits;
     const { dest } = message;
+    if (this.#backing.includes(node)) return;
+    if (this.#backing.includes(dest)) {
+      limits.backing.count(message, nowUs);
+      return;
+    }
     if (!this.#nodes.includes(dest)) {
       const kind = dest === "bench" ? "reports" : /^c\d/.test(dest) ? "clients" : "services";
       limits[kind].count(message, nowUs);
@@ -104,13 +120,15 @@ class RateLimit {
   readonly #windowUs: number;
   readonly #excess: string;
   readonly #advice: string;
+  readonly #Failure: typeof Flood;
   #window = { sinceUs: 0, count: 0 };
 
-  constructor(max: number, windowUs: number, what: string, advice: string) {
+  constructor(max: number, windowUs: number, what: string, advice: string, Failure = Flood) {
     this.#max = max;
     this.#windowUs = windowUs;
     this.#excess = `The nodes sent more than ${grouped(max)} ${what} within ${grouped(windowUs / 1_000)} ms.`;
     this.#advice = advice;
+    this.#Failure = Failure;
   }
 
   count(message: Message, nowUs: number): void {
@@ -118,8 +136,9 @@ class RateLimit {
     this.#window.count += 1;
     if (this.#window.count <= this.#max) return;
     const facts = `${this.#excess} The last is ${excerpt(stringifyExact(message))}.`;
-    if (nowUs >= this.amplifiedUntilUs) throw new Flood(`${facts} ${this.#advice}`, [], { summary: this.#excess });
-    throw new AmplifiedFlood(
+    if (nowUs >= this.amplifiedUntilUs)
+      throw new this.#Failure(`${facts} ${this.#advice}`, [], { summary: this.#excess });
+    throw new UnprovenFlood(
       `${facts} Noise had duplicated messages, which can multiply even a correct exchange at each step. ` +
         "Let the nodes ignore repeated answers, or test without noise.",
       [],

@@ -39,6 +39,8 @@ export type NodeFault = {
   readonly endText: string;
   readonly fromUs: number;
   readonly toUs: number;
+  /** Set for a fault of the simulated backing services that has affected no connection. */
+  readonly missedTraffic?: true;
 };
 
 /** A moment at which a fault has held back, delayed or replaced real traffic. */

@@ -34,6 +34,10 @@ const guardUsMax = 10_000;
 
 /** The ports of one run. */
 export class ServicePorts {
+  /** When a `reset` has replaced a reply. */
+  readonly resetsUs: number[] = [];
+  /** From the SYN to the end, for each connection and for each refused attempt. */
+  readonly connectionSpans: { readonly fromUs: number; toUs: number }[] = [];
   readonly #parts: PortParts;
   /** For each node whose latest reply was to a write: when that left. */
   readonly #writtenUs = new Map<string, number>();
@@ -53,6 +57,7 @@ export class ServicePorts {
     const received = (bytes: Uint8Array, isAfterWrite: boolean): void => {
       if (links.isResetting(node) && random.chance(...resetChance)) {
         conversation.traceOfServer(dataOf(bytes)).lose("reset");
+        this.resetsUs.push(wire.queue.nowUs);
         endpoint.abort();
         return;
       }
@@ -62,6 +67,8 @@ export class ServicePorts {
     };
     const connection =
       port === host.port ? services.connect(host, { ...place, received, closed: () => endpoint.close() }) : null;
+    const span = { fromUs: wire.queue.nowUs, toUs: connection === null ? wire.queue.nowUs : Number.POSITIVE_INFINITY };
+    this.connectionSpans.push(span);
     if (connection === null) return null;
     const emit = (event: StreamEvent): void => {
       if (event.kind === "data") {
@@ -78,7 +85,10 @@ export class ServicePorts {
       peerNode: node,
       emit,
       traceOf: conversation.traceOfServer,
-      onGone: () => connection.close(),
+      onGone: () => {
+        span.toUs = wire.queue.nowUs;
+        connection.close();
+      },
     });
     return endpoint;
   }

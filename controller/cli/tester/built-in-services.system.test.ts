@@ -1,0 +1,151 @@
+/** Servers with stock clients of Redis, ZooKeeper and Kafka, in virtual time. */
+
+import { symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { expect, test } from "vitest";
+import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
+
+const { folder, run, write } = createModelRuns();
+symlinkSync(fileURLToPath(new URL("../../../node_modules", import.meta.url)), join(folder, "node_modules"));
+
+/** Each request adds one to a counter, and returns the sum. */
+write(
+  "model.mjs",
+  `export default {
+    initial: 0,
+    step: (sum) => ({ state: sum + 1, output: { status: 200, body: sum + 1 } }),
+    partition: ({ path }) => path,
+  };
+  export const generate = (_random, { index }) => ({ method: "POST", path: "/" + Math.floor(index / 20) });`,
+);
+
+/** @param add The body of an asynchronous function of `key`. */
+async function testServer(setup: string, add: string, options: string) {
+  write(
+    "server.mjs",
+    `import http from "node:http";
+    import { setTimeout as sleep } from "node:timers/promises";
+    ${setup}
+    const add = async (key) => { ${add} };
+    http.createServer(({ url }, response) => add(url).then(
+      (sum) => response.writeHead(200, { "content-type": "application/json" }).end(String(sum)),
+      () => response.writeHead(500).end(),
+    )).listen(process.env.PORT);`,
+  );
+  const { out, err } = await run(`test --json --model model.mjs ${options} -- node server.mjs`);
+  if (out === "") throw new Error(err);
+  const result = JSON.parse(out);
+  return { ...result, reasons: result.promises.map(({ reason }: { reason: string }) => reason).join(" ") };
+}
+
+/** Without an address, it connects to the usual port of `localhost`. */
+const ioredis = (options = "") =>
+  `import Redis from "ioredis"; const redis = new Redis(${options}).on("error", () => {});`;
+const atMostOnce = ioredis("process.env.REDIS_URL, { autoResendUnfulfilledCommands: false, commandTimeout: 900 }");
+const incr = "return redis.incr(key);";
+const oneNode = "--with redis --node-count 1 --time-limit 6 --rate 10";
+
+test("a command that is sent again after a reset counts twice, and the run repeats", async () => {
+  const result = await testServer(ioredis(), incr, `${oneNode} --nemesis reset`);
+  expect(result).toMatchObject({ verdict: "invalid", time: "virtual", difference: null });
+  expect(JSON.parse((await run("replay latest --json")).out).same).toBe(true);
+  const repeated = JSON.parse((await run(`run ${join(result.run, "faults.yaml")} --json`)).out);
+  expect(repeated.fingerprint).toBe(result.fingerprint);
+});
+
+test("a single node that sends nothing twice is valid under cuts, resets and a failover", async () => {
+  const faults = "--nemesis partition,reset,failover --nemesis-interval 2";
+  const { verdict, evidence } = await testServer(atMostOnce, incr, `${oneNode} --time-limit 16 ${faults}`);
+  expect(verdict).toBe("valid");
+  expect(Object.keys(evidence.faults)).toEqual(expect.arrayContaining(["reset", "failover"]));
+  expect(evidence.effects.messagesLostAtCuts).toBeGreaterThan(0);
+});
+
+test("a pause finds a lock that is held only for milliseconds", async () => {
+  const add = `
+    while (!(await redis.set("lock", 1, "PX", 300, "NX"))) await sleep(20);
+    const sum = Number(await redis.get(key)) + 1;
+    await redis.set(key, sum);
+    await redis.del("lock");
+    return sum;`;
+  const options = "--with redis --node-count 2 --time-limit 8 --rate 10 --nemesis pause --nemesis-interval 1";
+  expect((await testServer(atMostOnce, add, options)).verdict).toBe("invalid");
+});
+
+test("faults of services that the program does not use give no verdict", async () => {
+  const add = "return (sums[key] = (sums[key] ?? 0) + 1);";
+  const { verdict, reasons } = await testServer("const sums = {};", add, `${oneNode} --nemesis reset,failover`);
+  expect(verdict).toBe("unknown");
+  for (const kind of ["reset", "failover"]) expect(reasons).toContain(`"${kind}" did not reach the program`);
+});
+
+test.each([
+  ["a stream", 'await redis.xadd("log", "*", "key", key);', /XADD.*--outside/],
+  ["an endless script", 'await redis.eval("while true do end", 0);', /Lua script.*does not end/],
+  ["a bulk load", 'await redis.pipeline(Array(41_000).fill(["ping"])).exec();', /40,000 commands/],
+])("%s gives no verdict, and is named", async (_name, step, reason) => {
+  const { verdict, reasons } = await testServer(ioredis(), `${step} ${incr}`, `${oneNode} --concurrency 1`);
+  expect(verdict).toBe("unknown");
+  expect(reasons).toMatch(reason);
+});
+
+test("a node must not have the host name of a service", async () => {
+  await expect(testServer("", "", "--with kafka --nodes api,Kafka-1")).rejects.toThrow(/"Kafka-1" is the host name/);
+});
+
+test.each([
+  ["invalid", -1],
+  ["valid", "version"],
+])(
+  "the holder of a ZooKeeper lock whose session of 30 s expires is %s if it writes with %s",
+  async (verdict, version) => {
+    const setup = `
+    import zookeeper from "node-zookeeper-client";
+    let client;
+    (function connect() {
+      client = zookeeper.createClient(process.env.ZOOKEEPER_SERVERS).once("expired", connect);
+      client.connect();
+    })();
+    const call = (name, ...args) =>
+      new Promise((resolve, reject) => client[name](...args, (error, ...rest) => (error ? reject(error) : resolve(rest))));
+    const unless = (name) => (error) => { if (error.name !== name) throw error; };
+    const insist = (act) => act().catch((error) => (error.name === "BAD_VERSION" ? Promise.reject(error) : sleep(500).then(() => insist(act))));`;
+    const add = `
+    await call("create", "/sum" + key.slice(1), Buffer.from("0")).catch(unless("NODE_EXISTS"));
+    await call("create", "/lock", null, zookeeper.CreateMode.EPHEMERAL);
+    try {
+      const [data, { version }] = await call("getData", "/sum" + key.slice(1));
+      await sleep(50);
+      await insist(() => call("setData", "/sum" + key.slice(1), Buffer.from(String(Number(data) + 1)), ${version}));
+      return Number(data) + 1;
+    } finally {
+      await call("remove", "/lock");
+    }`;
+    const options = "--with zookeeper --node-count 2 --time-limit 100 --rate 1 --nemesis pause --nemesis-interval 40";
+    expect(await testServer(setup, add, options)).toMatchObject({ verdict, time: "virtual" });
+  },
+);
+
+test("a Kafka consumer group gets the records of a new topic, also after a failover", async () => {
+  const setup = `
+    import { Kafka } from "kafkajs";
+    const kafka = new Kafka({ brokers: ["localhost:9092"] });
+    const [producer, consumer] = [kafka.producer(), kafka.consumer({ groupId: "sums" })];
+    const [sums, waiting] = [{}, new Map()];
+    await producer.connect();
+    await consumer.subscribe({ topic: "additions", fromBeginning: true });
+    await consumer.run({
+      async eachMessage({ message: { key, value } }) {
+        const resolve = waiting.get(String(value));
+        if (waiting.delete(String(value))) resolve((sums[key] = (sums[key] ?? 0) + 1));
+      },
+    });`;
+  const add = `
+    const value = crypto.randomUUID();
+    const sum = new Promise((resolve) => waiting.set(value, resolve));
+    await producer.send({ topic: "additions", messages: [{ key, value }] });
+    return sum;`;
+  const options = "--with kafka --node-count 1 --time-limit 12 --rate 5 --nemesis failover";
+  expect(await testServer(setup, add, options)).toMatchObject({ verdict: "valid", time: "virtual" });
+});
