@@ -27,5 +27,12 @@ export {
 export { createRecorder, type Recorder, type RecorderOptions } from "./own-model/recorder.ts";
 export { type Progress, progressOf, type Recovery, recoveryAfter } from "./progress.ts";
 export { fifoQueue, type QueueInput } from "./queue/model.ts";
-export type { FinalReads, Generate, MayWait } from "./workloads/generator.ts";
-export type { HttpEnding, HttpHeaders, HttpRequest, HttpResponse, OutcomeOf } from "./workloads/http-calls.ts";
+export type { FinalReads, Generate, MayWait, NodesWithClients, ReadinessRequest } from "./workloads/generator.ts";
+export type {
+  HttpEnding,
+  HttpHeaders,
+  HttpRequest,
+  HttpResponse,
+  OutcomeOf,
+  ServerSentEvent,
+} from "./workloads/http-calls.ts";

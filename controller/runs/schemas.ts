@@ -107,6 +107,8 @@ export const requestScriptSchema = z.object({
   finalReads: requests,
   timeoutMs: z.int().min(1),
   waiting: requests.optional(),
+  nodesWithClients: z.array(z.string()).min(1).optional(),
+  readinessRequest: request.optional(),
   changedOutcomes: z
     .array(z.object({ request, ending: z.string(), outcome: z.literal(["ok", "fail", "info"]) }))
     .optional(),

@@ -9,7 +9,7 @@ import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
 import { type Peers, runWithPeers } from "./peer-addresses.ts";
-import type { RunSettings } from "./plan/settings.ts";
+import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
@@ -98,6 +98,8 @@ export type TestWatcher = RunWatcher &
 
 /** Executes a plan, and returns its last run. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
 export async function executeTest(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedRun> {
+  // Reports a wrong choice before anything starts.
+  clientNodesOf(plan.settings);
   const cleanup = new CleanupProcess();
   const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   if (logFolder === undefined) cleanup.remove(folder);

@@ -25,5 +25,11 @@ export type FinalReads<Input extends Request, Output = unknown> = (
   calls: readonly Call<Input, Output>[],
 ) => readonly Input[];
 
+/** The nodes that get requests, as names or as a choice among the names of all. The others are backends, and need no `PORT`. */
+export type NodesWithClients = readonly string[] | ((nodes: readonly string[]) => readonly string[]);
+
+/** After each start of a node, its clients wait until this request gets a status from 200 to 299. */
+export type ReadinessRequest = HttpRequest;
+
 /** Whether a request may stay unanswered without any fault, as one for a lock that is never released. */
 export type MayWait<Input extends Request> = (request: Input) => boolean;

@@ -11,7 +11,12 @@ export type HttpRequest = {
   // biome-ignore lint/suspicious/noExplicitAny: a model reads the fields of its own requests without casts.
   readonly body?: any;
   readonly headers?: { readonly [name: string]: string };
+  /** For a stream: the client reads this many events, and disconnects. The response's `body` is then their list. */
+  readonly readEvents?: number;
 };
+
+/** An event in a body of the type `text/event-stream`. In any other stream, an event is a line, as a string. */
+export type ServerSentEvent = { readonly event?: string; readonly id?: string; readonly data: string };
 
 /** The output of an HTTP call. `body` is parsed if its content type is JSON, and missing if it is empty. */
 export type HttpResponse = {
@@ -66,6 +71,16 @@ export function isHttpRequest(body: Body): body is Body & HttpRequest {
 /** Whether a message stands for an HTTP response. It repeats the method and the path of its request. */
 export function isHttpResponse(body: Body): body is Body & Omit<HttpRequest, "headers"> & HttpResponse {
   return body.type === "http" && typeof body["status"] === "number" && typeof body["path"] === "string";
+}
+
+/** Whether a client's message is the `readinessRequest` of a model file. */
+export function isReadinessRequest(body: Body): boolean {
+  return body["isReadinessRequest"] === true;
+}
+
+/** Whether an answer says that the client has left a stream at its timeout. */
+export function isOpenStream(answer: Body): boolean {
+  return answer.type === "error" && answer["isOpenStream"] === true;
 }
 
 /** The status and the body in a response's message. */

@@ -3,11 +3,15 @@
 import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { isAsyncFunction, isGeneratorFunction } from "node:util/types";
+import type { Body } from "../../../device/node/message.ts";
 import { closest } from "../../../hardware/suggestion.ts";
 import { type Stream, UserError } from "../../base/shell.ts";
+import { isPlain } from "../../check/own-model/data.ts";
 import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { ModelError } from "../../check/own-model/model.ts";
+import { findNonJson } from "../../check/workloads/model-misfit.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import { httpMessageOf } from "../../tester/plan/workloads/http-model.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
 import {
   type ModelFile,
@@ -46,7 +50,13 @@ export async function findWorkload(
   const run: RunUserCode = (task, work) =>
     confined(() => (task === "check" ? runModel(name, checkTimeoutMs(), work) : runModel(name, callMsMax, work, task)));
   const plain = run("check", () => modelFileOf(exported));
-  const file = speaksHttp(plain, run) ? { ...plain, http: run("check", () => httpExportsOf(exported)) } : plain;
+  const isHttp = speaksHttp(plain, run);
+  if (!isHttp && "readinessRequest" in exported) {
+    throw new UserError(
+      `${name}: readinessRequest is for HTTP servers. These nodes are ready when they answer "init". Remove it.`,
+    );
+  }
+  const file = isHttp ? { ...plain, http: run("check", () => httpExportsOf(exported)) } : plain;
   rehearse(file, run);
   return modelWorkload(file, run);
 }
@@ -54,13 +64,22 @@ export async function findWorkload(
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
   const { default: model, generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
   // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
-  refuseMisspelt(exported, ["finalReads", "mayWait"]);
+  refuseMisspelt(exported, ["finalReads", "mayWait", "nodesWithClients"]);
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
   if (mayWait !== undefined) requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
   requireModel(model);
   requireDuration("timeoutMs", timeoutMs, 1, timeoutMsMax);
-  return { model, generate, finalReads, mayWait, timeoutMs, demands: demandsOf(exported) };
+  const nodesWithClients = choiceOf(exported["nodesWithClients"]);
+  return { model, generate, finalReads, mayWait, nodesWithClients, timeoutMs, demands: demandsOf(exported) };
+}
+
+/** A list as a function. The workload checks the result, once it knows the nodes. */
+function choiceOf(given: unknown): ModelFile["nodesWithClients"] {
+  if (given === undefined) return undefined;
+  if (typeof given !== "function") return () => given;
+  requireFunction(given, "nodesWithClients(nodes) { return nodes.slice(0, 1); }");
+  return given;
 }
 
 function demandsOf(exported: Readonly<Record<string, unknown>>): EndDemands {
@@ -79,11 +98,24 @@ function requireDuration(name: string, value: unknown, min: number, max: number)
 }
 
 function httpExportsOf(exported: Readonly<Record<string, unknown>>): NonNullable<ModelFile["http"]> {
-  const { outcomeOf } = exported;
-  refuseMisspelt(exported, ["outcomeOf"]);
-  if (outcomeOf === undefined) return {};
-  requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
-  return { outcomeOf };
+  const { outcomeOf, readinessRequest } = exported;
+  refuseMisspelt(exported, ["outcomeOf", "readinessRequest"]);
+  if (outcomeOf !== undefined)
+    requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
+  return {
+    outcomeOf,
+    readinessRequest: readinessRequest === undefined ? undefined : readinessMessageOf(readinessRequest),
+  };
+}
+
+function readinessMessageOf(request: unknown): Body {
+  if (!isPlain(request) || findNonJson(request) !== undefined)
+    throw new ModelError(
+      'readinessRequest must be a request of JSON values, such as { method: "GET", path: "/health" }.',
+    );
+  const message = httpMessageOf(request);
+  if (typeof message === "string") throw new ModelError(`readinessRequest has ${message}.`);
+  return { ...message, isReadinessRequest: true };
 }
 
 function refuseMisspelt(exported: Readonly<Record<string, unknown>>, optional: readonly string[]): void {

@@ -11,7 +11,7 @@ import { Clients, readAnswer } from "../clients/clients.ts";
 import type { BoardConditions } from "../clients/ending.ts";
 import { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, type RunSettings } from "../plan/settings.ts";
 import type { Requests } from "../plan/workloads/workload.ts";
 import { unknownReceiver } from "../programs/failures.ts";
 import { Liars } from "../world/liars.ts";
@@ -42,6 +42,7 @@ export class BoardClients {
   readonly clients: Clients;
   readonly #settings: RunSettings;
   readonly #parts: BoardClientParts;
+  readonly #nodesWithClients: readonly RemoteNode[];
   readonly #requests: Requests;
   readonly #services: ReadonlyMap<string, NodeService>;
   readonly #receivers = new Map<string, (message: Message) => void>();
@@ -63,6 +64,7 @@ export class BoardClients {
     };
     this.#settings = settings;
     this.#parts = parts;
+    this.#nodesWithClients = parts.nodes.filter(({ name }) => clientNodesOf(settings).includes(name));
     this.clients = new Clients(world, workload, (request) => this.#send(request, queue.nowUs));
     this.#requests = workload.start(random.fork("requests"), workloadSettings);
     this.#services = createServices(random.fork("services"));
@@ -81,7 +83,7 @@ export class BoardClients {
   /** Gives new requests to the boards that have used theirs, or have old ones. Call it regularly while clients work. */
   renewStocks(): void {
     const { clientCount, requestsPerSecond } = this.#settings;
-    const { nodes, isRemote } = this.#parts;
+    const [nodes, { isRemote }] = [this.#nodesWithClients, this.#parts];
     const { calls, patienceUs: timeoutUs } = this.load;
     if (!isRemote || requestsPerSecond <= 0) return;
     const everyUs = Math.round((1_000_000 * Math.min(clientCount, nodes.length)) / requestsPerSecond);
@@ -110,7 +112,7 @@ export class BoardClients {
         : { ...readAnswer(workload, request, answer), completedAtUs: endUs };
     const call = { client, node, request, invokedAtUs, isFinal: false, ...end };
     this.load.calls.push(call);
-    this.#requests.completed?.(clientCount + this.#parts.nodes.findIndex(({ name }) => name === node), call);
+    this.#requests.completed?.(clientCount + this.#nodesWithClients.findIndex(({ name }) => name === node), call);
   }
 
   /** Takes a node's message to a client or a service. @throws {NodeFailure} if there is none, or an answer is malformed */

@@ -9,6 +9,7 @@ import { flightEvents } from "../../experiment/analysis/flight-events.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
+import { findUnready } from "../clients/readiness.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import type { JournalWriter, RunTools } from "../run/execute.ts";
@@ -18,6 +19,7 @@ import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { planNodeNetwork } from "./network.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
+import { startSecondsDefault } from "./protocol.ts";
 import { RecordHandler } from "./record-handler.ts";
 import { Recording } from "./recording.ts";
 import { RemoteCluster } from "./remote-cluster.ts";
@@ -38,6 +40,7 @@ export type Boards = {
 /** The records of a rack's board arrive within this time, or it counts as disconnected. */
 const reportUsMax = 3_000_000;
 const adapterEndUsMax = 60_000_000;
+const readinessCheckUs = 500_000;
 
 /** Executes a run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
 export async function runOnBoards(settings: RunSettings, boards: Boards, tools: RunTools): Promise<RecordedRun> {
@@ -176,7 +179,7 @@ class BoardRun {
   async #work(): Promise<void> {
     const { until, nowUs } = this.#waiting;
     const { load } = this.#clients;
-    await until(() => this.#records.haveAllStarted);
+    await this.#awaitFirstStarts();
     this.#faults.begin();
     this.#act(() => {
       this.#beganAtUs = nowUs();
@@ -211,6 +214,19 @@ class BoardRun {
     if (this.#disturbedUs > finalUs && load.calls.some(({ isFinal, outcome }) => isFinal && outcome !== "ok")) {
       throw new BenchFailure(
         "A board lost a connection during the final requests, so their answers show nothing. Repeat the run.",
+      );
+    }
+  }
+
+  /** The agents limit the time until a server listens. Its readiness has a limit only here, since later faults may delay it. */
+  async #awaitFirstStarts(): Promise<void> {
+    const { until, nowUs } = this.#waiting;
+    const { startSeconds = startSecondsDefault } = this.#settings.network ?? {};
+    while (!(await until(() => this.#records.haveAllStarted, readinessCheckUs))) {
+      const unready = findUnready(this.#cluster.names, this.#recording.events);
+      if (unready === undefined || nowUs() - unready.sinceUs < startSeconds * 1_000_000) continue;
+      throw new BenchFailure(
+        `${unready.reason} The clients waited ${startSeconds} s for it. --start-limit, or startLimit in an experiment, gives it longer.`,
       );
     }
   }

@@ -9,6 +9,7 @@ import { builtCommand } from "../../base/command.fixture.ts";
 import { netnsRackParts, startNetnsRack } from "../../bench/netns/rack.fixture.ts";
 import { missOfTestRun, repeatAfterStall } from "../../bench/stalls.fixture.ts";
 import { writeProject } from "../programs/project.fixture.ts";
+import { gatewayProject } from "./gateway.fixture.ts";
 import { counterProject } from "./http-servers.fixture.ts";
 
 const withModel = "test --model model.mjs --node-count 2 --rate 30 --time-limit 4";
@@ -86,6 +87,22 @@ describe.skipIf(lacks(...netnsRackParts))("HTTP servers on boards", () => {
     );
     expect(status, stdout + stderr).toBe(0);
     expect(stdout).toContain("1 process killed, 1 process paused");
+  });
+
+  it("given a gateway with a warm-up, cookies and a stream, then only it gets requests, and only when it is ready", async () => {
+    const crash = `nodes: 2\n${experiment("node gateway.mjs", "fault: crash, target: n1")}`;
+    const folder = project({ ...gatewayProject, "model.mjs": gatewayProject["gateway-model.mjs"], "crash.yaml": crash });
+    const { status, text } = await adrift("run crash.yaml --bench netns", folder);
+    expect([status, text]).toEqual([0, expect.stringContaining("1 process killed")]);
+    expect(stored(folder, "history.jsonl")).not.toMatch(/"node":"n0"|health/);
+  });
+
+  it("given a gateway that never becomes ready, then the verdict is unknown, with its last answer", async () => {
+    const line = "test --model gateway-model.mjs --node-count 2 --bench local --start-limit 5 -- node gateway.mjs never-ready";
+    expect(await adrift(line, project(gatewayProject))).toEqual({
+      status: 2,
+      text: expect.stringContaining("n1 listens, but has not become ready"),
+    });
   });
 
   it.each([

@@ -45,6 +45,10 @@ export type AgentSetup = CommonSetup & {
   readonly mustConfine: boolean;
   /** The workload's request to a node after each start. */
   readonly setup: Body | null;
+  /** For an HTTP server with clients: the request that must succeed after each start, and its timeout. */
+  readonly readiness?: { readonly request: Body; readonly timeoutUs: number } | undefined;
+  /** Further fields of `init`, for the built-in adapter. */
+  readonly initFields?: Body | undefined;
   readonly handover: Handover;
   /** The kinds of faults that the run may have. Some need preparations before the program starts. */
   readonly faults: readonly string[];
@@ -166,6 +170,9 @@ export type PeerPayload = {
   readonly id: string;
   readonly message: Message;
 };
+
+/** The time for the first answer of a node that starts a server. */
+export const startSecondsDefault = 30;
 
 /** Each board has this many names for its own clients. The controller's clients have the numbers below. */
 const clientsPerBoard = 1_000_000;

@@ -8,8 +8,9 @@ import { patient, slowAdvice } from "../../base/patience.ts";
 import { listed } from "../../base/words.ts";
 import { returnWithinUs } from "../../bench/bench-driver.ts";
 import { realTime, waitUntil } from "../../bench/time.ts";
+import { adapterInitOf } from "../clients/http/adapter-init.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, patienceUsOf, type RunSettings } from "../plan/settings.ts";
 import { sitecustomize } from "../programs/python.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
@@ -44,6 +45,8 @@ export class RemoteCluster {
     this.names = bench.bench.boards.map(({ name }) => name);
     const run = randomBytes(6).toString("hex");
     const setup = workload.setup?.(this.names, workloadSettings) ?? null;
+    const { readinessRequest: request } = workload;
+    const readiness = request && { request, timeoutUs: patienceUsOf(settings) };
     const firstUser = randomInt(userIds.count);
     this.nodes = this.names.map((name, index) => {
       const userId = userIds.first + ((firstUser + index) % userIds.count);
@@ -57,6 +60,8 @@ export class RemoteCluster {
           isRemote: sites.remote !== null,
           mustConfine: bench.kind !== "local",
           setup,
+          readiness: clientNodesOf(settings).includes(name) ? readiness : undefined,
+          initFields: adapterInitOf(settings, name),
           faults: [...drawnKinds(settings), ...scheduled.map(({ fault }) => fault.kind)],
           network: networkOf(name),
         },

@@ -49,6 +49,8 @@ export type Recovery = {
 /** What the end of a run with a model file has found. Durations do not count stalls of the machine. */
 export type ModelRecovery = {
   readonly demands: EndDemands;
+  /** The nodes with clients. */
+  readonly nodes: readonly string[];
   /** The time from the last fault or write until the final reads were right; `null` if they never were, or there were none. */
   readonly agreedUs: number | null;
   /** The time from the last fault until each kind of request had worked again; `null` if that was not shown. */

@@ -5,7 +5,7 @@ import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, endOf } from "../../check/workloads/calls.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, patienceUsOf, type RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
@@ -15,9 +15,6 @@ import { ModelEnding } from "./recovery/model-ending.ts";
 import { sampleReads } from "./recovery/read-sample.ts";
 import { findHang, type Records } from "./unanswered.ts";
 
-/** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
-const patienceMs = 5_000;
-const patienceLatencies = 10;
 /** At the end, the interval between checks whether all requests are answered. */
 const pollEveryUs = 10_000;
 /** After the final requests, the interval between checks whether a request still hangs. */
@@ -73,6 +70,7 @@ export class Load {
   readonly #parts: LoadParts;
   /** For the times and the clients of requests. */
   readonly #random: Random;
+  /** The nodes with clients. */
   readonly #nodes: readonly string[];
   readonly #clientStates: readonly ClientState[];
   /** The requests that were sent, without the final ones. */
@@ -89,7 +87,7 @@ export class Load {
     this.#parts = parts;
     // Recorded slots replace these draws. In a series, that must not change the numbers of the probes.
     this.#random = settings.swarm === undefined ? parts.random : parts.random.fork("load");
-    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#nodes = clientNodesOf(settings);
     this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
       index,
       node: this.#nodes[index % this.#nodes.length] ?? "",
@@ -153,7 +151,9 @@ export class Load {
       client,
       draw,
     });
-    return script && { ...script, baseline: this.#settings.baseline, slots: this.#sent.map(slotOf) };
+    const { baseline, workload } = this.#settings;
+    const nodesWithClients = workload.nodesWithClients && this.#nodes;
+    return script && { ...script, nodesWithClients, baseline, slots: this.#sent.map(slotOf) };
   }
 
   /** Ends the load early, without final requests. */
@@ -164,8 +164,7 @@ export class Load {
 
   /** How long a client waits for an answer. */
   get patienceUs(): number {
-    const { workload, latency } = this.#settings;
-    return 1_000 * Math.max(workload.patienceMs ?? patienceMs, patienceLatencies * latency.meanMs);
+    return patienceUsOf(this.#settings);
   }
 
   /** A name for a new client. Some programs parse these names, so they are like Maelstrom's. */
@@ -288,9 +287,12 @@ export class Load {
   #awaitLateAnswers(): void {
     if (this.#phase === "stopped") return;
     const { world, records } = this.#parts;
-    const { workload, isRealTime, network } = this.#settings;
-    const bench = { nodes: this.#nodes, isVirtualTime: !isRealTime, hasNetwork: network !== undefined };
-    const hang = findHang({ ...records(), ...bench }, workload);
+    const { workload, isRealTime, network, bench } = this.#settings;
+    const nodes = bench.boards.map(({ name }) => name);
+    const hang = findHang(
+      { ...records(), nodes, isVirtualTime: !isRealTime, hasNetwork: network !== undefined },
+      workload,
+    );
     if (hang === null || hang.untilUs <= world.nowUs) this.isOver = true;
     else world.queue.at(world.nowUs + hangPollUs, () => this.#awaitLateAnswers());
   }

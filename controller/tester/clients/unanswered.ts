@@ -11,9 +11,11 @@
 import type { Body } from "../../../device/node/message.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { quantilesOf } from "../../base/quantiles.ts";
+import { isReadinessRequest } from "../../check/workloads/http-calls.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import { isClient } from "./clients.ts";
+import { begunResponseType } from "./http/open-response.ts";
 
 /** What a run has recorded, so far or in the end. */
 export type Records = {
@@ -31,6 +33,8 @@ export type Hang = {
   readonly others: number;
   /** Whether a fault may be the reason, so that only `mustAnswer` makes it a failure. */
   readonly isAfterFault: boolean;
+  /** Whether its response has begun, and has no length. It may then be a stream. */
+  readonly hasBegun: boolean;
   /** When the wait for its answer may end. */
   readonly untilUs: number;
 };
@@ -53,9 +57,11 @@ export function findHang(records: Records, workload: Workload): Hang | null {
   const exchanges = exchangesOf(records);
   const open = unansweredOf(exchanges, workload);
   const hanging = new Set(records.nodes.flatMap((node) => untouchedAt(node, open, records)));
-  const untouched = open.find((each) => hanging.has(each));
+  const untouched = open.filter((each) => hanging.has(each));
   const { mustAnswer = false, recoveryMs = 0 } = workload.demands ?? {};
-  const request = untouched ?? (mustAnswer ? atRunningNodes(open, records)[0] : undefined);
+  const suspects = [...untouched, ...(mustAnswer ? atRunningNodes(open, records) : [])];
+  const begun = new Set(exchanges.flatMap(({ request, hasBegun }) => (hasBegun ? request : [])));
+  const request = suspects.find((each) => !begun.has(each)) ?? suspects[0];
   if (request === undefined) return null;
   const timeoutUs = 1_000 * (workload.patienceMs ?? 0);
   const silenceUs = records.isVirtualTime === true ? silence.virtualUs : silence.realUs;
@@ -65,18 +71,20 @@ export function findHang(records: Records, workload: Workload): Hang | null {
       answeredUs !== null && answeredUs - atUs > timeoutUs ? Math.max(latest, answeredUs) : latest,
     request.arrivedUs ?? request.atUs,
   );
-  const isAfterFault = untouched === undefined;
+  const isAfterFault = !hanging.has(request);
   const healedUs = records.faults.reduce((latest, { toUs }) => Math.max(latest, toUs), busyUs);
   const untilUs = isAfterFault
     ? healedUs + 1_000 * recoveryMs
     : busyUs + Math.max(silenceUs, silence.timeoutsMin * timeoutUs);
   const others = (isAfterFault ? atRunningNodes(open, records) : open).filter(({ atUs }) => atUs > request.atUs);
-  return { request, others: others.length, isAfterFault, untilUs };
+  return { request, others: others.length, isAfterFault, hasBegun: begun.has(request), untilUs };
 }
 
 /** How many requests have no answer although their node has stayed up; `undefined` if the workload allows that for all. */
 export function countHanging(records: Records, workload: Workload): number | undefined {
-  return workload.mayWait && atRunningNodes(unansweredOf(exchangesOf(records), workload), records).length;
+  if (workload.mayWait === undefined) return undefined;
+  const silent = exchangesOf(records).filter(({ hasBegun }) => !hasBegun);
+  return atRunningNodes(unansweredOf(silent, workload), records).length;
 }
 
 /** The requests whose process has lived as long as the clients worked. After that, the bench ends all processes. */
@@ -134,19 +142,22 @@ function isUndisturbed({ nodes, events, faults }: Records): boolean {
 }
 
 /** A client's request, and when a node sent its answer. That may be long after the client has given up. */
-type Exchange = { readonly request: Flight; answeredUs: number | null };
+type Exchange = { readonly request: Flight; answeredUs: number | null; hasBegun: boolean };
 
 /** Includes the final requests that were repeated, which the calls omit. */
 function exchangesOf({ events }: Records): readonly Exchange[] {
   const flights = events.filter((event) => event.kind === "message");
   const exchanges = new Map<string, Exchange>();
   for (const request of flights) {
-    if (isClient(request.by))
-      exchanges.set(`${request.by} ${request.message.body.msg_id}`, { request, answeredUs: null });
+    if (isClient(request.by) && !isReadinessRequest(request.message.body))
+      exchanges.set(`${request.by} ${request.message.body.msg_id}`, { request, answeredUs: null, hasBegun: false });
   }
   for (const { message, atUs } of flights) {
     const exchange = exchanges.get(`${message.dest} ${message.body.in_reply_to}`);
     if (exchange !== undefined) exchange.answeredUs ??= atUs;
+    const begun =
+      message.body.type === begunResponseType && exchanges.get(`${message.dest} ${message.body["request"]}`);
+    if (begun) begun.hasBegun = true;
   }
   return [...exchanges.values()];
 }

@@ -89,6 +89,20 @@ export function predates(format: number, { storedFormat = format }: Pick<RunSett
   return storedFormat < format;
 }
 
+/** The nodes that get requests. @throws {UserError} if a model file chooses others than the bench has */
+export function clientNodesOf({ bench, workload }: Pick<RunSettings, "bench" | "workload">): readonly string[] {
+  const nodes = bench.boards.map(({ name }) => name);
+  return workload.nodesWithClients?.(nodes) ?? nodes;
+}
+
+/** How long a client waits for an answer, unless the workload states it, and at least this many latencies. */
+const patience = { ms: 5_000, latencies: 10 } as const;
+
+/** How long a client waits for an answer. */
+export function patienceUsOf({ workload, latency }: Pick<RunSettings, "workload" | "latency">): number {
+  return 1_000 * Math.max(workload.patienceMs ?? patience.ms, patience.latencies * latency.meanMs);
+}
+
 /** Whether delays and noise depend only on their moment, as shrinking needs. */
 export function hasStableDelays(settings: Pick<RunSettings, "workload" | "storedFormat">): boolean {
   return settings.workload.isUserDefined === true && !predates(10, settings);

@@ -87,8 +87,9 @@ function finalReadsText({ recovery, nodes }: RecordedRun, ok: number): string {
   const { reads, answering, ofModel } = recovery;
   if (answering.length === 0 && ofModel?.agreedUs != null) return `every key at some node: ${count(ok, "answer")}`;
   if (answering.length === 0) return "no node answered all of them";
-  const others = nodes.filter((node) => !answering.includes(node));
-  const where = others.length === 0 ? "each node" : `${listed(answering)}, but not ${listed(others)}`;
+  const others = (ofModel?.nodes ?? nodes).filter((node) => !answering.includes(node));
+  const each = answering.length < nodes.length ? "each node with clients" : "each node";
+  const where = others.length === 0 ? each : `${listed(answering)}, but not ${listed(others)}`;
   if (reads === "probe") return `none, but a last request succeeded at ${where}`;
   return `${reads === "every key" ? "every key" : "the whole state"} at ${where}: ${count(ok, "answer")}`;
 }

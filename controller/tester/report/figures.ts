@@ -13,6 +13,7 @@ import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
 import { fixedPortCaveats } from "../verdict/fixed-ports.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
+import { unreadStreamCaveats } from "../verdict/streams.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
 export type ReportedRun = {
@@ -127,7 +128,13 @@ export function caveatsOf({
     caveats.push(`The final reads lack ${count(lostWrites, "acknowledged write")}. The run is valid because ${why}.`);
   }
   caveats.push(...weakFaults(result));
-  if (verdict === "valid") caveats.push(...littleToLose(result), ...serverErrors(result, judged), ...hanging(judged));
+  if (verdict === "valid")
+    caveats.push(
+      ...littleToLose(result),
+      ...serverErrors(result, judged),
+      ...hanging(judged),
+      ...unreadStreamCaveats(result.calls),
+    );
   if (verdict === "valid" && series?.joined !== undefined) caveats.push(...shortFaults(series.joined.result));
   if (realTime !== null) {
     caveats.push(

@@ -63,10 +63,10 @@ export async function withCheckedOutages(
   settings: TestSettings,
   run: Execute,
 ): Promise<RecordedRun> {
-  const { recovery, nodes } = result;
+  const { recovery } = result;
   if (recovery?.ofModel === undefined || recovery.ofModel.outages.length === 0 || settings.isRealTime) return result;
   const { calls } = await run({ ...withoutFaults(settings), durationUs: Math.round(1.25 * settings.durationUs) });
-  const kinds = byKind(calls);
+  const [kinds, { nodes }] = [byKind(calls), recovery.ofModel];
   const outages = recovery.ofModel.outages.map((outage) => {
     const atNodes = [...groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];
     const isUsual =

@@ -6,6 +6,7 @@ import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { hasTrait } from "../../experiment/fault-kinds.ts";
+import { adapterInitOf } from "../clients/http/adapter-init.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
 import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import { addressVariables, namedAddresses } from "../programs/addresses.ts";
@@ -189,15 +190,17 @@ function startHostOf(
     const onOpenFiles = (files: readonly OpenFile[]) => data.noteOpenFiles(start.id, files);
     const tools = { log, cleanup, nextMessageId, onErrorLine, onSave, transcript, awaitsLog, hasFaults, onOpenFiles };
     const onKill = (pids: readonly number[]) => network?.noteKill(start.id, pids);
+    const initFields = adapterInitOf(settings, start.id);
     const onReady = (node: string): void => {
-      network?.noteReady(node);
+      // A backend is ready before it listens, and its forwarders must refuse connections until then.
+      if (initFields?.isBackend !== true) network?.noteReady(node);
       listener.onReady(node);
     };
     const host = new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
       ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),
       keepsTurns,
-      { ...tools, onKill, hasForwarders: settings.isRealTime },
+      { ...tools, onKill, hasForwarders: settings.isRealTime, initFields },
       { ...listener, onReady },
     );
     network?.noteStart(start.id, () => host.pids);

@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, type RunSettings } from "../plan/settings.ts";
 import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
 import { NodeFailure, obstacleIn } from "../programs/failures.ts";
 import { isListening, localAddresses } from "../programs/local-ports.ts";
@@ -22,11 +22,12 @@ const pollEveryMs = 50;
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
-  settings: Pick<RunSettings, "bench" | "storedFormat" | "backing">,
+  settings: Pick<RunSettings, "bench" | "workload" | "storedFormat" | "backing">,
   { cleanup, logFolder }: RunTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
-  const [{ name: node, port } = { name: "", port: 0 }] = addresses;
+  const [node = ""] = clientNodesOf(settings);
+  const port = addresses.find(({ name }) => name === node)?.port ?? 0;
   const simulated = withSimulatedNetwork(inVirtualTime(command, settings), node, addresses);
   const directories = new DataDirectories(cleanup);
   const probed = directories.commandFor(node, {

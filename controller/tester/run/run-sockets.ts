@@ -6,8 +6,9 @@ import type { Listening, Place, SocketCall } from "../../../device/program/proto
 import type { Random } from "../../../device/random.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
+import { overdueUsOf } from "../clients/http/open-response.ts";
 import { SimulatedClients } from "../clients/http/simulated-clients.ts";
-import type { RunSettings } from "../plan/settings.ts";
+import { predates, type RunSettings } from "../plan/settings.ts";
 import { serverPort } from "../programs/addresses.ts";
 import { NodeFailure, OutsideWorld, Runaway, UnknownPorts } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
@@ -68,7 +69,8 @@ export class RunSockets {
       onListen: (node, listening) => this.#noteListener(node, listening),
       onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),
     });
-    this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer));
+    const patience = predates(10, settings) ? null : { queue: parts.world.queue, overdueUs: overdueUsOf(settings) };
+    this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer), patience);
   }
 
   get records(): Pick<RecordedRun, "openedPorts" | "fixedPorts"> {

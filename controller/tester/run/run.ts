@@ -10,10 +10,11 @@ import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
 import { Clients } from "../clients/clients.ts";
 import { Load } from "../clients/load.ts";
+import { awaitReadiness, findUnready, type ReadinessParts } from "../clients/readiness.ts";
 import { findHub } from "../plan/faults/hub.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import { BackingLinks } from "../world/backing/links.ts";
@@ -69,8 +70,10 @@ export class Run {
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;
-  /** For each node, the client that sends the workload's setup request after each start. */
+  /** For each node, the client that sends the workload's setup or readiness request after each start. */
   readonly #preparerOf = new Map<string, string>();
+  /** By node: identifies the wait for its readiness. Replaced when it listens, and removed when it starts. */
+  readonly #readinessWaits = new Map<string, symbol>();
 
   /** @param start Starts the program of a node. Call `isReady` when it has answered `init`. */
   constructor(settings: DirectedSettings, start: StartNode, directories: NodeDirectories | null = null) {
@@ -91,8 +94,7 @@ export class Run {
       witness: settings.witness,
       onTurn: (turn) => {
         this.turn = turn;
-        if (turn.isFirst) this.#startUps.noteStart(turn.node, this.world.nowUs);
-        if (turn.isFirst) this.#sockets.start(turn.node);
+        if (turn.isFirst) this.#noteStart(turn.node);
         if (!isRealTime) this.#flood.noteTurn(turn);
       },
       onOutput: (node, message) => {
@@ -163,6 +165,9 @@ export class Run {
       if (this.beganAtUs !== null || late === undefined) return;
       // If the only node has failed, this is the next event.
       this.examine();
+      const unready = findUnready(this.nodes, world.log);
+      if (unready !== undefined)
+        throw new Runaway(`${unready.reason} The clients waited ${startUsMax / 1_000_000} s for it.`);
       throw hasServers(settings) ? this.#sockets.silenceOf(late, startUsMax) : silence(late, "init", startUsMax);
     });
   }
@@ -196,11 +201,10 @@ export class Run {
     const { workload, workloadSettings } = this.#settings;
     const setup = workload.setup?.(this.nodes, workloadSettings);
     if (setup === undefined) {
-      this.#isPrepared(node);
+      this.#awaitReadiness(node);
       return;
     }
-    const client = this.#preparerOf.get(node) ?? this.load.newClient();
-    this.#preparerOf.set(node, client);
+    const client = this.#preparerFor(node);
     this.#clients.ask({ client, node, body: setup, timeoutUs: startUsMax }, false, ({ outcome, answer }) => {
       // A node that was killed just after its answer needs the request again.
       if (outcome === "ok" && !this.world.isAlive(node) && !predates(8, this.#settings)) return;
@@ -287,6 +291,39 @@ export class Run {
       successes: () => [...this.load.successes.values()].reduce((sum, count) => sum + count, 0),
       mayStop: (node) => node === (swarm?.victim ?? node) && hasTime() && (sparesMajority !== true || isCalm(node)),
     });
+  }
+
+  #noteStart(node: string): void {
+    this.#startUps.noteStart(node, this.world.nowUs);
+    this.#sockets.start(node);
+    this.#readinessWaits.delete(node);
+    if (!hasServers(this.#settings) || clientNodesOf(this.#settings).includes(node)) return;
+    // A backend need not listen, so it is ready after this first turn.
+    this.world.soon(0, () => this.world.isAlive(node) && !this.#traffic.isReady(node) && this.#isPrepared(node));
+  }
+
+  #awaitReadiness(node: string): void {
+    const { readinessRequest: body } = this.#settings.workload;
+    if (body === undefined || !clientNodesOf(this.#settings).includes(node)) {
+      this.#isPrepared(node);
+      return;
+    }
+    const { world } = this;
+    const question = { client: this.#preparerFor(node), node, body, timeoutUs: this.load.patienceUs };
+    const wait = Symbol();
+    this.#readinessWaits.set(node, wait);
+    const parts: ReadinessParts = {
+      ask: (then) => this.#clients.ask(question, false, ({ answer }) => then(answer)),
+      after: (delayUs, action) => world.queue.at(world.nowUs + delayUs, action),
+      isCurrent: () => world.isAlive(node) && this.#readinessWaits.get(node) === wait,
+    };
+    awaitReadiness(parts, () => this.#isPrepared(node));
+  }
+
+  #preparerFor(node: string): string {
+    const client = this.#preparerOf.get(node) ?? this.load.newClient();
+    this.#preparerOf.set(node, client);
+    return client;
   }
 
   #isPrepared(node: string): void {

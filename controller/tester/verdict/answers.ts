@@ -4,6 +4,7 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
 import { endOfWait, type MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { begunResponseType } from "../clients/http/open-response.ts";
 import { extraField, type Workload } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
@@ -25,9 +26,12 @@ export function judgeAnswers(
     const [first] = ofType;
     const error = ofType.find(({ answer }) => answer !== null)?.answer;
     const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
+    const silence = hasBegunResponse(ofType, result)
+      ? "got a whole response. If that is a stream, add readEvents to the request."
+      : "was answered. Does the program handle them, and reply?";
     const reason =
       error === undefined
-        ? `None of ${ofType.length} requests "${type}" was answered. Does the program handle them, and reply?${slow}`
+        ? `None of ${ofType.length} requests "${type}" ${silence}${slow}`
         : `None of ${ofType.length} requests "${type}" succeeded. The first error was ${errorText(error, workload)}.`;
     // A user's generator may be at fault, or make this type too rarely.
     if (mayHaveHadNoChance(ofType, result) || workload.isUserDefined === true)
@@ -41,6 +45,15 @@ export function judgeAnswers(
   return kept(
     "answers",
     `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
+  );
+}
+
+/** A client whose call has an unknown outcome makes no other, so a note to it is about that call. */
+function hasBegunResponse(calls: readonly Call[], { events }: RecordedRun): boolean {
+  const clients = new Set(calls.map(({ client }) => client));
+  return events.some(
+    (event) =>
+      event.kind === "message" && event.message.body.type === begunResponseType && clients.has(event.message.dest),
   );
 }
 

@@ -17,16 +17,22 @@ export function judgeHangs(result: RecordedRun, workload: Workload, stalls: Mach
   const hang = findHang(result, workload);
   // The programs die at the end of the run, so the last event shows whether the wait was complete.
   if (hang === null || hang.untilUs > (result.events.at(-1)?.atUs ?? 0)) return [];
-  const { request, others, isAfterFault, untilUs } = hang;
+  const { request, others, isAfterFault, hasBegun, untilUs } = hang;
+  const asked = `“${bodyText(bodyOf(request), 60)}”, which ${request.by} sent at ${seconds(request.atUs)}`;
+  const waited = `waited ${Math.floor((untilUs - request.atUs) / 1_000_000)} s for it`;
+  if (hasBegun) {
+    const reason =
+      `${request.message.dest} began its response to ${asked}, but did not end it. The run ${waited}. If that is a stream, add ` +
+      "readEvents to the request, as in readEvents: 1. Otherwise the handler hangs, or does not end its response.";
+    return [{ name: hangPromise, verdict: "unknown", reason, calls: [] }];
+  }
   const call = result.calls.find(({ client, invokedAtUs }) => client === request.by && invokedAtUs === request.atUs);
   const later = others === 0 ? "" : ` ${count(others, "later request")} got no answer either.`;
   const [why, question] = isAfterFault
     ? ["The node stayed up, and the model file has mustAnswer. The run", "Does a call to another node lack a timeout?"]
     : ["No fault touched this request, and the run", "Is there a deadlock, or a path without a reply?"];
   const reason =
-    `${request.message.dest} never answered “${bodyText(bodyOf(request), 60)}”, which ${request.by} sent at ` +
-    `${seconds(request.atUs)}. ${why} waited ` +
-    `${Math.floor((untilUs - request.atUs) / 1_000_000)} s for it.${later} ${question} ` +
+    `${request.message.dest} never answered ${asked}. ${why} ${waited}.${later} ${question} ` +
     "If such a request may wait for ever, as for a lock, export mayWait(request) from the model file.";
   const judged = broken(hangPromise, reason, [call ?? unansweredCallOf(request, true)]);
   return [stalls.explainWait(request.atUs, untilUs) ? stalls.excuse(judged) : judged];

@@ -30,6 +30,7 @@ import { type ShownFlight, serviceExchangesOf, servicesIn } from "./service-exch
 import { hintsOn } from "./service-hints.ts";
 import { serviceTrafficOf, subjectOf } from "./service-traffic.ts";
 import { type Exchange, isOfSocket, trafficDuring } from "./socket-traffic.ts";
+import { withoutUnreadStreams } from "./streams.ts";
 
 /** The requirements that a run must meet. */
 export type RunDemands = AskedFaults & {
@@ -181,7 +182,7 @@ export function judgeService(
   const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
   // Such final requests are repeated until they succeed, so they show nothing about the share of answers.
   const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
-  const counted = isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls;
+  const counted = withoutUnreadStreams(isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls);
   return [
     (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, result, stalls),
     ...recovered,

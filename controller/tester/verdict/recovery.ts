@@ -8,6 +8,7 @@ import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.
 import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { ModelRecovery, Outage, Recovery, UnansweredReads } from "../clients/ending.ts";
 import { refusedAnswer, resetAnswer } from "../clients/http/exchange.ts";
+import { findUnready } from "../clients/readiness.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { bodyText } from "./body-text.ts";
 
@@ -27,9 +28,9 @@ export function judgeRecovery(result: RecordedRun, isDemanded: boolean, stalls: 
   if (recovery === undefined) return [];
   const { ofModel, fromUs, toUs } = recovery;
   const judged = ofModel ? judgeByRules(ofModel, result, isDemanded) : judgeFinalReads(recovery, result, isDemanded);
-  return judged.map((each) =>
-    each.verdict === "invalid" && stalls.shortenWait(fromUs, toUs) ? stalls.excuse(each) : each,
-  );
+  return judged
+    .map((each) => withUnreadyNode(each, result))
+    .map((each) => (each.verdict === "invalid" && stalls.shortenWait(fromUs, toUs) ? stalls.excuse(each) : each));
 }
 
 /** The model's judgement, which also says so if the run has waited in vain for better final reads. */
@@ -37,6 +38,14 @@ export function withWait(judged: Judged, { recovery }: RecordedRun): Judged {
   if (recovery?.ofModel?.isOverdue !== true || judged.verdict !== "invalid") return judged;
   const wait = `The final reads were repeated for ${limitText(recovery.ofModel)}.`;
   return { ...judged, reason: `${judged.reason} ${wait} ${longerAdvice}` };
+}
+
+/** The clients of such a node have sent nothing, which would otherwise look like its silence. */
+function withUnreadyNode(judged: Judged, { nodes, events }: RecordedRun): Judged {
+  const unready = judged.verdict === "valid" ? undefined : findUnready(nodes, events);
+  return unready === undefined
+    ? judged
+    : { ...judged, reason: `After its restart, ${unready.reason} ${judged.reason}` };
 }
 
 /** Nodes that never answer again may have lost anything. */
@@ -56,8 +65,8 @@ function judgeFinalReads(
 function judgeByRules(found: ModelRecovery, result: RecordedRun, isDemanded: boolean): Judged[] {
   const { unanswered, outages, untried, servedUs, agreedUs } = found;
   if (unanswered !== null) return [judgeUnanswered(unanswered, found, result, isDemanded)];
-  const outage = outages.find((each) => isProven(each, result)) ?? outages[0];
-  if (outage !== undefined) return [judgeOutage(outage, found, result)];
+  const outage = outages.find((each) => isProven(each, found)) ?? outages[0];
+  if (outage !== undefined) return [judgeOutage(outage, found)];
   const times = [
     ...(servedUs === null ? [] : [servedText(servedUs, untried)]),
     ...(agreedUs === null ? [] : [`The final reads were right within ${seconds(agreedUs)}.`]),
@@ -71,7 +80,7 @@ function servedText(servedUs: number, untried: readonly string[]): string {
   return `The generator no longer makes some requests, such as "${untried[0]}", so they were not tried again. Each other ${worked}`;
 }
 
-function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun): Judged {
+function judgeOutage(outage: Outage, found: ModelRecovery): Judged {
   const { kind, nodes, serving, failures } = outage;
   if (outage.isTooRare === true) {
     return undecided(
@@ -84,11 +93,11 @@ function judgeOutage(outage: Outage, found: ModelRecovery, result: RecordedRun):
     `"${kind}" worked at ${count(nodes, "node")} before, but ${now} in the ${limitText(found)} after the last fault: ` +
     `${failuresText(failures)}.`;
   const ways = `${longerAdvice} If it need not recover by itself, export mustRecover = false.`;
-  if (isProven(outage, result)) return broken(name, `${facts} ${ways}`, failures);
-  return undecided(`${facts} ${doubtAbout(outage, result)} ${ways}`);
+  if (isProven(outage, found)) return broken(name, `${facts} ${ways}`, failures);
+  return undecided(`${facts} ${doubtAbout(outage, found)} ${ways}`);
 }
 
-function doubtAbout({ failures, serving }: Outage, { nodes }: RecordedRun): string {
+function doubtAbout({ failures, serving }: Outage, { nodes }: ModelRecovery): string {
   const unasked = nodes.filter((node) => !serving.includes(node) && failures.every((call) => call.node !== node));
   if (!failures.every(isUnavailable)) return dataDoubt;
   if (unasked.length > 0) return `No client sends such requests to ${listed(unasked)}, where it may work now.`;
@@ -96,7 +105,7 @@ function doubtAbout({ failures, serving }: Outage, { nodes }: RecordedRun): stri
 }
 
 /** Whether too many nodes are unavailable, even if those that also failed without a fault are left out. */
-function isProven({ steadyNodes, failures, isTooRare }: Outage, { nodes }: RecordedRun): boolean {
+function isProven({ steadyNodes, failures, isTooRare }: Outage, { nodes }: ModelRecovery): boolean {
   return isTooRare !== true && nodes.length - failures.filter(isUnavailable).length < steadyNodes;
 }
 
@@ -104,7 +113,7 @@ function isProven({ steadyNodes, failures, isTooRare }: Outage, { nodes }: Recor
 function judgeUnanswered(
   { count: missing, needed, failures, hasKindWorked }: UnansweredReads,
   found: ModelRecovery,
-  { faults, nodes }: RecordedRun,
+  { faults }: RecordedRun,
   isDemanded: boolean,
 ): Judged {
   const request = failures[0]?.request ?? {};
@@ -118,7 +127,7 @@ function judgeUnanswered(
     ? `Does a node hang, fail to recover, or lack the data? ${longerAdvice}`
     : dataDoubt;
   const reason = `${facts} within ${limitText(found)}: ${failuresText(failures)}. ${advice}`;
-  const isShort = nodes.length - failures.filter(isUnavailable).length < needed;
+  const isShort = found.nodes.length - failures.filter(isUnavailable).length < needed;
   const isBroken = found.demands.mustRecover && faults.length > 0 && hasKindWorked && isShort;
   return isDemanded || isBroken ? broken(name, reason, failures) : undecided(reason);
 }

@@ -6,6 +6,7 @@ import type { RunningAgent } from "../../../bench/agents/agent-process.ts";
 import type { BoundedClock } from "../../../bench/agents/bounded-clock.ts";
 import { ControllerLink } from "../../../bench/agents/controller-link.ts";
 import { contactMsMax, parsePayload } from "../../../bench/agents/payloads.ts";
+import { awaitReadiness, type ReadinessParts } from "../../clients/readiness.ts";
 import { type AgentSetup, boardClient, boardOf, type Happening, type Order, type PeerPayload } from "../protocol.ts";
 import { NodeFaults } from "./node-faults.ts";
 import { OwnClients, setupProblem } from "./own-clients.ts";
@@ -52,7 +53,7 @@ export class Agent implements RunningAgent {
     this.#counts = { clients: handover.clients, messages: handover.messages };
     this.link = new ControllerLink(run, toController, (line) => this.#carryOut(parseExact(line) as Order));
     this.#clock = this.link.clock;
-    this.#node = new RunningNode(board, boards, workspace, setup.network, {
+    this.#node = new RunningNode(board, boards, workspace, setup, {
       record: (happening) => {
         this.record(happening);
         if (happening.kind === "error line") this.#faults.onErrorLine(happening.line);
@@ -156,9 +157,9 @@ export class Agent implements RunningAgent {
     }
   }
 
-  /** Sends the workload's setup request, and then the messages that have waited. */
+  /** Sends the workload's setup or readiness request, and then the messages that have waited. */
   #prepare(): void {
-    const { setup } = this.#setup;
+    const { setup, readiness } = this.#setup;
     this.#faults.onReady();
     const release = (): void => {
       const held = this.#held ?? [];
@@ -167,7 +168,8 @@ export class Agent implements RunningAgent {
       for (const deliver of held) deliver();
     };
     if (setup === null) {
-      release();
+      if (readiness === undefined) release();
+      else awaitReadiness(this.#readinessParts(readiness), release);
       return;
     }
     this.#clients.ask(setup, setupUsMax, (call) => {
@@ -176,6 +178,16 @@ export class Agent implements RunningAgent {
       if (message === null) release();
       else this.record({ kind: "fails", failure: { message, lastErrors: [] } });
     });
+  }
+
+  #readinessParts({ request, timeoutUs }: NonNullable<AgentSetup["readiness"]>): ReadinessParts {
+    // Each start has a list of its own.
+    const held = this.#held;
+    return {
+      ask: (then) => this.#clients.ask(request, timeoutUs, ({ answer }) => then(answer?.body ?? null)),
+      after: (delayUs, action) => setTimeout(action, delayUs / 1_000),
+      isCurrent: () => this.#node.isAlive && this.#held === held,
+    };
   }
 
   /** A request of a client on this board, which need not wait until the node is ready. */

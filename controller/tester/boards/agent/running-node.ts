@@ -8,7 +8,8 @@ import { orElse } from "../../../base/file-system.ts";
 import { EndlessTurn, NodeFailure, Runaway } from "../../programs/failures.ts";
 import { type HostTools, ProcessHost } from "../../programs/process/host.ts";
 import { messageIds } from "../../programs/process/message-ids.ts";
-import type { Happening, NetworkSetup } from "../protocol.ts";
+import type { AgentSetup, Happening, NetworkSetup } from "../protocol.ts";
+import { startSecondsDefault } from "../protocol.ts";
 import { ipAddressesIn } from "./node-addresses.ts";
 import { dataFolder, type Workspace } from "./workspace.ts";
 
@@ -25,8 +26,6 @@ export type NodeListener = {
 
 const limitsCheckMs = 500;
 const errorBytesMax = 16 << 20;
-/** The time for the first answer of a node that starts a server. */
-const startSecondsDefault = 30;
 
 /** Starts, feeds, pauses and kills the program. A call whose effect already holds changes nothing. */
 export class RunningNode {
@@ -40,6 +39,7 @@ export class RunningNode {
   readonly #ids: readonly string[];
   readonly #workspace: Workspace;
   readonly #network: NetworkSetup | null;
+  readonly #initFields: AgentSetup["initFields"];
   readonly #listener: NodeListener;
   readonly #nextMessageId: () => number;
   /** `null` while the node is dead. */
@@ -66,13 +66,14 @@ export class RunningNode {
     id: string,
     ids: readonly string[],
     workspace: Workspace,
-    network: NetworkSetup | null,
+    { network, initFields }: Pick<AgentSetup, "network" | "initFields">,
     listener: NodeListener,
   ) {
     this.#id = id;
     this.#ids = ids;
     this.#workspace = workspace;
     this.#network = network;
+    this.#initFields = initFields;
     // A server runs in real time, and an offer of turns would start it twice.
     this.#keepsTurns = network === null ? null : false;
     this.#listener = listener;
@@ -181,7 +182,7 @@ export class RunningNode {
   #toolsForServer(network: NetworkSetup): Partial<HostTools> {
     const { startSeconds: seconds = startSecondsDefault } = network;
     return {
-      initFields: { addresses: ipAddressesIn(network), folder: dataFolder },
+      initFields: { addresses: ipAddressesIn(network), folder: dataFolder, ...this.#initFields },
       startAllowance: { computing: seconds, working: seconds, waiting: seconds },
       onLeader: (leads) => {
         if (leads !== this.#leads) this.#listener.record({ kind: leads ? "leads" : "follows" });

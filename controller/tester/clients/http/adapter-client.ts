@@ -10,10 +10,10 @@ import {
   type ResponseHead,
   refusedAnswer,
   resetAnswer,
-  responseAnswer,
   responseBytesMax,
   unreadableAnswer,
 } from "./exchange.ts";
+import { OpenResponse } from "./open-response.ts";
 
 /** Where a server listens. `authority` is its address for the header `Host`. */
 export type Endpoint = {
@@ -23,16 +23,26 @@ export type Endpoint = {
   readonly localAddress?: string | undefined;
 };
 
+/** When a response is overdue, and what takes the client's note about it. See `OpenResponse.overdue`. */
+export type Patience = { readonly overdueMs: number; onNote(note: Body): void };
+
 /**
  * Resolves with the answer to the client, however long that takes. Each request has a connection of its own, since a failure
  * on a reused one would not show whether the request has arrived.
  */
-export function sendRequest(request: HttpRequest, { authority, ...ends }: Endpoint): Promise<Body> {
+export function sendRequest(
+  request: HttpRequest,
+  { authority, ...ends }: Endpoint,
+  { overdueMs, onNote }: Patience,
+): Promise<Body> {
+  const overdueAtMs = performance.now() + overdueMs;
   const { method, target: path, headers, content } = encodeRequest(request, authority);
   return new Promise((resolve) => {
     let isConnected = false;
+    let timer: NodeJS.Timeout | undefined;
     const outgoing = openRequest({ ...ends, method, path, headers, agent: false, maxHeaderSize: responseBytesMax });
     const end = (answer: Body): void => {
+      clearTimeout(timer);
       resolve(answer);
       outgoing.destroy();
     };
@@ -47,20 +57,30 @@ export function sendRequest(request: HttpRequest, { authority, ...ends }: Endpoi
       socket.destroy();
       end(unreadableAnswer);
     });
-    outgoing.once("response", (response) => readResponse(request, response).then(end, fail));
+    outgoing.once("response", (incoming) => {
+      const response = new OpenResponse(request, headOf(incoming));
+      timer = setTimeout(
+        () => {
+          const report = response.overdue();
+          if (report !== null && "answer" in report) end(report.answer);
+          else if (report !== null) onNote(report.note);
+        },
+        Math.max(0, overdueAtMs - performance.now()),
+      );
+      readBody(incoming, response).then(end, fail);
+    });
     outgoing.end(content);
   });
 }
 
-async function readResponse(request: HttpRequest, response: IncomingMessage): Promise<Body> {
-  const chunks: Buffer[] = [];
-  let bytes = 0;
-  for await (const chunk of response) {
-    bytes += chunk.length;
-    if (bytes > responseBytesMax) return unreadableAnswer;
-    chunks.push(chunk);
+async function readBody(incoming: IncomingMessage, response: OpenResponse): Promise<Body> {
+  const atHead = response.add("");
+  if (atHead !== null) return atHead;
+  for await (const content of incoming.setEncoding("latin1")) {
+    const answer = response.add(content);
+    if (answer !== null) return answer;
   }
-  return responseAnswer(request, headOf(response), Buffer.concat(chunks));
+  return response.end();
 }
 
 /** Node's own `headers` drop the repetitions of some names, which the simulated client keeps. */

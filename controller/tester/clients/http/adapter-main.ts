@@ -8,6 +8,7 @@ import { isHttpRequest } from "../../../check/workloads/http-calls.ts";
 import type { NodeAddress } from "../../programs/addresses.ts";
 import { messageDescriptor } from "../../programs/modules/compiled.ts";
 import { type Endpoint, sendRequest } from "./adapter-client.ts";
+import type { AdapterInit } from "./adapter-init.ts";
 import { startServer } from "./adapter-server.ts";
 import { refusedAnswer } from "./exchange.ts";
 
@@ -16,6 +17,8 @@ const addresses: readonly NodeAddress[] = JSON.parse(addressesText);
 
 /** `null` until the server listens. */
 let endpoint: Endpoint | null = null;
+/** Set by `init`. */
+let overdueMs = 0;
 
 // The server does not inherit the descriptor.
 delete process.env["ADRIFT_OUTPUT"];
@@ -25,13 +28,19 @@ createInterface({ input: process.stdin })
   .on("close", () => process.exit());
 
 async function serve({ src, dest, body }: Message): Promise<void> {
-  const answer = { ...(await answerTo(dest, body)), in_reply_to: body.msg_id };
-  writeFileSync(messageDescriptor, `${stringifyExact({ src: dest, dest: src, body: answer })}\n`);
+  const send = (reply: Body): void =>
+    writeFileSync(messageDescriptor, `${stringifyExact({ src: dest, dest: src, body: reply })}\n`);
+  const answer = await answerTo(dest, body, (note) => send({ ...note, request: body.msg_id }));
+  send({ ...answer, in_reply_to: body.msg_id ?? 0 });
 }
 
-async function answerTo(node: string, body: Body): Promise<Body> {
-  if (isHttpRequest(body)) return endpoint === null ? refusedAnswer : await sendRequest(body, endpoint);
+async function answerTo(node: string, body: Body, onNote: (note: Body) => void): Promise<Body> {
+  if (isHttpRequest(body))
+    return endpoint === null ? refusedAnswer : await sendRequest(body, endpoint, { overdueMs, onNote });
   if (body.type !== "init") throw new Error(`The adapter got ${stringifyExact(body)}, which is not an HTTP request.`);
-  endpoint = await startServer(command, node, addresses);
+  const init: Body & Partial<AdapterInit> = body;
+  overdueMs = init.overdueMs ?? 0;
+  const awaitListener = await startServer(command, node, addresses);
+  if (init.isBackend !== true) endpoint = await awaitListener();
   return { type: "init_ok" };
 }

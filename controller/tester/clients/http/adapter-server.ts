@@ -13,12 +13,12 @@ const pollMs = 10;
 /** What a shell returns for a command that it cannot start. */
 const notStartedStatus = 127;
 
-/** Starts the server, and resolves once it listens. The bench limits the time for that. */
+/** Starts the server. Returns a function that waits until it listens, for which the bench limits the time. */
 export async function startServer(
   [file = "", ...args]: readonly string[],
   node: string,
   addresses: readonly NodeAddress[],
-): Promise<Endpoint> {
+): Promise<() => Promise<Endpoint>> {
   const own = addresses.find(({ name }) => name === node);
   if (own === undefined) throw new Error(`The adapter has no address for ${node}.`);
   const { port } = own;
@@ -37,12 +37,14 @@ export async function startServer(
   server.once("exit", endLike);
   process.once("exit", () => server.kill("SIGKILL"));
 
-  for (;;) {
-    const host = await listeningHost(port, hosts, source);
-    if (host !== null)
-      return { host, port, authority: `${own.host}:${port}`, localAddress: isIPv4(host) ? source : undefined };
-    await sleep(pollMs);
-  }
+  return async () => {
+    for (;;) {
+      const host = await listeningHost(port, hosts, source);
+      if (host !== null)
+        return { host, port, authority: `${own.host}:${port}`, localAddress: isIPv4(host) ? source : undefined };
+      await sleep(pollMs);
+    }
+  };
 }
 
 /** Ends this process as the server has ended, which the bench then reports. */

@@ -49,14 +49,18 @@ export function encodeRequest({ method, path, body, headers = {} }: HttpRequest,
 }
 
 /** The answer to a client, without `in_reply_to`. */
-export function responseAnswer(
-  { method, path }: HttpRequest,
-  { status, headers }: ResponseHead,
-  content: Uint8Array,
-): Body {
-  if (content.length > 0 && (headers.get("content-encoding") ?? "identity") !== "identity") return compressedAnswer;
-  const body = bodyOf(content, headers.get("content-type") ?? "");
+export function responseAnswer(request: HttpRequest, head: ResponseHead, content: Uint8Array): Body {
+  if (content.length > 0 && isCompressed(head)) return compressedAnswer;
+  return headAnswer(request, head, bodyOf(content, head.headers.get("content-type") ?? ""));
+}
+
+/** The same for a body that is already decoded. */
+export function headAnswer({ method, path }: HttpRequest, { status, headers }: ResponseHead, body: unknown): Body {
   return { type: "http", method, path, status, ...(body !== undefined && { body }), headers: recordedOf(headers) };
+}
+
+export function isCompressed({ headers }: ResponseHead): boolean {
+  return (headers.get("content-encoding") ?? "identity") !== "identity";
 }
 
 function recordedOf(headers: ResponseHead["headers"]): HttpHeaders {

@@ -2,22 +2,26 @@
 
 import type { Body, Message } from "../../../../device/node/message.ts";
 import type { StreamEvent } from "../../../../device/program/protocol/sockets.ts";
+import type { EventQueue } from "../../../../sim/kernel/queue.ts";
 import { type HttpRequest, isHttpRequest, withHiddenHeaders } from "../../../check/workloads/http-calls.ts";
-import { type HttpHead, HttpReader } from "../../world/sockets/http-reader.ts";
-import { bytesOf, dataOf } from "../../world/sockets/payload.ts";
+import { HttpReader } from "../../world/sockets/http-reader.ts";
+import { dataOf } from "../../world/sockets/payload.ts";
 import type { SocketNetwork } from "../../world/sockets/socket-network.ts";
 import type { TcpEndpoint } from "../../world/sockets/tcp-endpoint.ts";
-import {
-  encodeRequest,
-  refusedAnswer,
-  resetAnswer,
-  responseAnswer,
-  responseBytesMax,
-  unreadableAnswer,
-} from "./exchange.ts";
+import { encodeRequest, refusedAnswer, resetAnswer, unreadableAnswer } from "./exchange.ts";
+import { OpenResponse } from "./open-response.ts";
 
 /** A request, and its response so far. */
-type Exchange = { readonly request: HttpRequest; head: HttpHead | null; content: string; answer(body: Body): void };
+type Exchange = {
+  readonly request: HttpRequest;
+  response: OpenResponse | null;
+  answer(body: Body): void;
+  note(body: Body): void;
+  whenOverdue(action: () => void): void;
+};
+
+/** When responses are overdue. See `OpenResponse.overdue`. */
+export type Patience = { readonly queue: EventQueue; readonly overdueUs: number };
 
 /** The connections to one node that carry no request: those that are kept alive, and those in their handshake. */
 type Pool = { readonly idle: Set<Connection>; readonly opening: Set<Connection> };
@@ -26,10 +30,13 @@ type Pool = { readonly idle: Set<Connection>; readonly opening: Set<Connection> 
 export class SimulatedClients {
   readonly #network: SocketNetwork;
   readonly #send: (answer: Message) => void;
+  readonly #patience: Patience | null;
   /** By node. */
   readonly #pools = new Map<string, Pool>();
 
-  constructor(network: SocketNetwork, send: (answer: Message) => void) {
+  /** @param patience With `null`, clients wait for the end of every response. */
+  constructor(network: SocketNetwork, send: (answer: Message) => void, patience: Patience | null = null) {
+    this.#patience = patience;
     this.#network = network;
     this.#send = send;
   }
@@ -44,7 +51,11 @@ export class SimulatedClients {
       const body = withHiddenHeaders({ ...fields, in_reply_to: request.msg_id ?? 0 }, () => headers);
       this.#send({ src: node, dest: client, body });
     };
-    connection.begin({ request, head: null, content: "", answer });
+    const note = (body: Body) => this.#send({ src: node, dest: client, body: { ...body, request: request.msg_id } });
+    const { queue, overdueUs = 0 } = this.#patience ?? {};
+    const overdueAtUs = (queue?.nowUs ?? 0) + overdueUs;
+    const whenOverdue = (action: () => void) => queue?.at(Math.max(overdueAtUs, queue.nowUs), action);
+    connection.begin({ request, response: null, answer, note, whenOverdue });
   }
 
   /**
@@ -123,16 +134,17 @@ class Connection {
   }
 
   #read(data: string): void {
-    const foreign = this.#reader.read(data, ({ head, isLast, content }) => {
+    const foreign = this.#reader.read(data, ({ head, isFirst, isLast, content }) => {
       const exchange = this.#exchange;
       if (exchange === null) return this.#close();
       if (head.status === 101) return this.fail(unreadableAnswer);
       // An interim response, such as 103.
       if (head.status < 200) return;
-      exchange.head = head;
-      exchange.content += content;
-      if (exchange.content.length > responseBytesMax) this.fail(unreadableAnswer);
+      exchange.response ??= new OpenResponse(exchange.request, head);
+      const answer = exchange.response.add(content);
+      if (answer !== null) this.fail(answer);
       else if (isLast) this.#complete(!/close/i.test(head.headers.get("connection") ?? ""));
+      else if (isFirst) exchange.whenOverdue(() => this.#reportOverdue(exchange));
     });
     if (foreign !== "") this.fail(unreadableAnswer);
     this.#endpoint.noteRead(data.length);
@@ -143,8 +155,13 @@ class Connection {
     this.#exchange = null;
     if (isKeptAlive) this.#pool.idle.add(this);
     else this.#close();
-    if (exchange === null || exchange.head === null) return;
-    const { request, head, content, answer } = exchange;
-    answer(responseAnswer(request, head, bytesOf(content)));
+    if (exchange?.response != null) exchange.answer(exchange.response.end());
+  }
+
+  #reportOverdue(exchange: Exchange): void {
+    const report = this.#exchange === exchange ? exchange.response?.overdue() : null;
+    if (report == null) return;
+    if ("answer" in report) this.fail(report.answer);
+    else exchange.note(report.note);
   }
 }

@@ -11,7 +11,7 @@ import type { Random } from "../../../../device/random.ts";
 import { type Call, keyOf } from "../../../check/workloads/calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
-import type { RunSettings } from "../../plan/settings.ts";
+import { clientNodesOf, type RunSettings } from "../../plan/settings.ts";
 import { type EndDecisions, type EndDemands, type ServedKind, settleUs } from "../../plan/workloads/workload.ts";
 import type { FinalParts, ModelRecovery, Recovery } from "../ending.ts";
 import { Agreement, type AgreementResult } from "./agreement.ts";
@@ -39,6 +39,7 @@ export class ModelEnding {
   readonly #settings: RunSettings;
   readonly #parts: EndingParts;
   readonly #onEnd: (recovery?: Recovery) => void;
+  /** The nodes with clients. */
   readonly #nodes: readonly string[];
   readonly #limitUs: number;
   readonly #fromUs: number;
@@ -54,7 +55,7 @@ export class ModelEnding {
     this.#settings = settings;
     this.#parts = parts;
     this.#onEnd = onEnd;
-    this.#nodes = settings.bench.boards.map(({ name }) => name);
+    this.#nodes = clientNodesOf(settings);
     const { demands } = parts;
     this.#limitUs = 1_000 * demands.recoveryMs;
     this.#fromUs = parts.world.nowUs;
@@ -62,6 +63,7 @@ export class ModelEnding {
     this.#generated = [...parts.calls];
     this.#found = {
       demands,
+      nodes: this.#nodes,
       agreedUs: null,
       servedUs: null,
       answers: 0,
@@ -95,7 +97,7 @@ export class ModelEnding {
     const parts = {
       ...this.#parts,
       readers: this.#nodes.map((node) => new FinalClient(node, this.#parts, this.#limitUs)),
-      gapUs: this.#settings.network === undefined ? gapUsPerPair * this.#nodes.length ** 2 : 1,
+      gapUs: this.#settings.network === undefined ? gapUsPerPair * this.#settings.bench.boards.length ** 2 : 1,
       limitUs: this.#limitUs,
       history,
       generated: this.#generated,
@@ -190,8 +192,10 @@ export class ModelEnding {
     return calls.filter((call) => endOfWait(call) < firstUs);
   }
 
+  /** How many nodes with clients can still serve. All of them may depend on one damaged backend. */
   get #intactCount(): number {
-    return this.#nodes.filter((node) => !this.#isDamaged(node)).length;
+    const damaged = this.#settings.bench.boards.filter(({ name }) => this.#isDamaged(name));
+    return damaged.every(({ name }) => this.#nodes.includes(name)) ? this.#nodes.length - damaged.length : 0;
   }
 
   #isDamaged(node: string): boolean {

@@ -60,6 +60,8 @@ test.each([
   [{ method: "CONNECT" }, 'the method "CONNECT"'],
   [{ path: "keys" }, 'A path begins with "/"'],
   [{ path: "/\ud800" }, "the path"],
+  [{ readEvents: true }, "the number of events"],
+  [{ readEvents: -1 }, "readEvents: -1"],
   [{ headers: [] }, "not an object"],
   [{ headers: { "Content-Length": "1" } }, "the client sets itself"],
   [{ headers: { "a b": "1" } }, "one word"],

@@ -9,6 +9,8 @@ import {
   type HttpEnding,
   httpTypeOf,
   isHttpResponse,
+  isOpenStream,
+  isReadinessRequest,
   responseOf,
   withHiddenHeaders,
 } from "../../../check/workloads/http-calls.ts";
@@ -42,6 +44,7 @@ export class HttpOutcomes {
     if (answer?.type === "error" && isDefinite(answer["code"])) return "fail";
     const ending = endingOf(answer);
     const usual = ending.status === undefined || ending.status >= 500 ? "info" : "ok";
+    if (isReadinessRequest(request)) return usual;
     const headers = answer !== null && isHttpResponse(answer) ? answer.headers : undefined;
     const plain = { request, ending: stringifyExact(ending) };
     const whole = () => ({ request, ending: stringifyExact({ ...ending, headers }) });
@@ -79,12 +82,15 @@ export function checkedOutcome(outcome: unknown, { error }: HttpEnding): Outcome
 
 /** The message of a generated HTTP request; or what is wrong with it, to follow "generate returned". */
 export function httpMessageOf(fields: Readonly<Record<string, unknown>>): Body | string {
-  const { method, path, headers = {} } = fields;
+  const { method, path, headers = {}, readEvents = 0 } = fields;
   if (typeof method !== "string" || !/^[A-Z][A-Z-]*$/.test(method) || method === "CONNECT") {
     return `the method ${JSON.stringify(method)}. Use one such as "GET" or "POST", in capitals`;
   }
   if (typeof path !== "string" || !path.startsWith("/") || /\p{Surrogate}/u.test(path)) {
     return `the path ${JSON.stringify(path)}. A path begins with "/", and has no host: each client asks its own node`;
+  }
+  if (typeof readEvents !== "number" || !Number.isInteger(readEvents) || readEvents < 0) {
+    return `readEvents: ${JSON.stringify(readEvents)}. Give the number of events that the client reads, such as 1`;
   }
   if (!isPlain(headers)) return 'headers that are not an object, such as { accept: "text/plain" }';
   for (const [name, value] of Object.entries(headers)) {
@@ -98,7 +104,7 @@ export function httpMessageOf(fields: Readonly<Record<string, unknown>>): Body |
 }
 
 function endingOf(answer: Body | null): HttpEnding {
-  if (answer === null) return { error: "timeout" };
+  if (answer === null || isOpenStream(answer)) return { error: "timeout" };
   return isHttpResponse(answer) ? responseOf(answer) : { error: "reset" };
 }
 

@@ -6,11 +6,13 @@ import { defaultDemands, type RequestScript, type Requests, type Workload } from
 
 /** Sends the requests of a stored run again. A replay compares events, and needs no verdict. */
 export function scriptedWorkload(script: RequestScript): Workload {
-  const { timeoutMs, waiting = [], changedOutcomes, ending } = script;
+  const { timeoutMs, waiting = [], changedOutcomes, nodesWithClients, readinessRequest, ending } = script;
   const waits = new Set(waiting.map((request) => JSON.stringify(request)));
   return {
     ...modelProtocol,
     http: changedOutcomes && new HttpOutcomes(() => undefined, changedOutcomes),
+    nodesWithClients: nodesWithClients && ((nodes) => nodes.filter((node) => nodesWithClients.includes(node))),
+    readinessRequest,
     patienceMs: timeoutMs,
     mayWait: (request) => waits.has(JSON.stringify(request)),
     demands: ending?.demands ?? { ...defaultDemands, mustRecover: false },

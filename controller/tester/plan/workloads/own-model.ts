@@ -3,7 +3,7 @@
 import { messageOf } from "../../../../device/errors.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import { createRandom, type Random } from "../../../../device/random.ts";
-import { count } from "../../../base/words.ts";
+import { count, listed } from "../../../base/words.ts";
 import { excerpt } from "../../../check/history/history.ts";
 import { timeCalls } from "../../../check/own-model/calls.ts";
 import { isPlain } from "../../../check/own-model/data.ts";
@@ -23,16 +23,20 @@ export type ModelFile = {
   readonly generate: (random: Random, context: object) => unknown;
   readonly finalReads: (calls: readonly Call[]) => unknown;
   readonly mayWait?: ((request: Body) => unknown) | undefined;
+  readonly nodesWithClients?: ((nodes: readonly string[]) => unknown) | undefined;
   readonly timeoutMs: number;
   readonly demands: EndDemands;
   /** Set if the requests are for HTTP servers. */
-  readonly http?: { readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined };
+  readonly http?: {
+    readonly outcomeOf?: ((ending: HttpEnding, request: Body) => unknown) | undefined;
+    readonly readinessRequest?: Body | undefined;
+  };
 };
 
 /** Runs a user's code with the time limit for that task, and reports a `ModelError`. */
 export type RunUserCode = <Result>(task: UserTask, work: () => Result) => Result;
 
-type UserTask = "generate" | "finalReads" | "mayWait" | "outcomeOf" | "step" | "check";
+type UserTask = "generate" | "finalReads" | "mayWait" | "nodesWithClients" | "outcomeOf" | "step" | "check";
 
 /** What the workloads of all model files share. */
 export const modelProtocol = {
@@ -54,6 +58,8 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
     ...modelProtocol,
     demands: file.demands,
     http,
+    nodesWithClients: clientChoiceOf(file, run),
+    readinessRequest: file.http?.readinessRequest,
     patienceMs: file.timeoutMs,
     mayWait: (request) => {
       if (file.mayWait === undefined) return false;
@@ -91,6 +97,36 @@ export function rehearse(file: ModelFile, run: RunUserCode): void {
       model.answersTo(model.initial, call);
     }
   });
+}
+
+/** Remembers its choice, since each call of user code starts a watchdog. */
+function clientChoiceOf({ nodesWithClients: choose }: ModelFile, run: RunUserCode): Workload["nodesWithClients"] {
+  if (choose === undefined) return undefined;
+  const choices = new Map<string, readonly string[]>();
+  return (nodes) => {
+    const ask = () =>
+      checkedNodes(
+        callTwice("nodesWithClients", () => choose([...nodes])),
+        nodes,
+      );
+    const chosen = choices.get(nodes.join()) ?? run("nodesWithClients", ask);
+    choices.set(nodes.join(), chosen);
+    return chosen;
+  };
+}
+
+function checkedNodes(chosen: unknown, nodes: readonly string[]): readonly string[] {
+  if (!Array.isArray(chosen) || chosen.length === 0) {
+    throw new ModelError(
+      `nodesWithClients gives ${chosen === undefined ? "nothing" : shown(chosen)}. It must be a list of one or more nodes, such as ["${nodes[0]}"], or a ` +
+        "function that chooses them, such as (nodes) => nodes.slice(0, 1).",
+    );
+  }
+  const strangers = chosen.filter((name) => !nodes.includes(name));
+  if (strangers.length === 0) return nodes.filter((node) => chosen.includes(node));
+  throw new ModelError(
+    `nodesWithClients names ${shown(strangers[0] ?? null)}, which is no node. The nodes are ${listed(nodes)}.`,
+  );
 }
 
 function httpOutcomesOf({ http }: ModelFile, run: RunUserCode): HttpOutcomes | undefined {
@@ -159,7 +195,7 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
     script: () => {
       const all = [...requests, ...reads, ...laterReads];
       const waiting = run("mayWait", () => all.filter((request) => askMayWait(file, request)));
-      const outcomes = http && { changedOutcomes: http.changesOf(all) };
+      const outcomes = http && { changedOutcomes: http.changesOf(all), readinessRequest: file.http?.readinessRequest };
       return { requests, finalReads: reads, timeoutMs, waiting, ...outcomes, ending: { demands, laterReads, doubts } };
     },
   };

@@ -23,6 +23,10 @@ export type Workload = {
   readonly isUserDefined?: true;
   /** Set if the nodes are HTTP servers. */
   readonly http?: Pick<HttpOutcomes, "outcomeOf"> | undefined;
+  /** Chooses the nodes that get requests, in their order. Without it, all do. @throws {UserError} */
+  readonly nodesWithClients?: ((nodes: readonly string[]) => readonly string[]) | undefined;
+  /** For HTTP servers: a request that must succeed after each start, before the node gets any other. */
+  readonly readinessRequest?: Body | undefined;
   /** Whether every request must succeed, in a run without faults. */
   readonly isAlwaysAvailable?: true;
   /** Whether its answers must be right whatever data the nodes have begun with. */
@@ -141,6 +145,9 @@ export type RequestScript = {
   readonly waiting?: readonly Body[] | undefined;
   /** Set if the requests are for HTTP servers. */
   readonly changedOutcomes?: readonly ChangedOutcome[] | undefined;
+  /** These two are set if the model file has such an export. */
+  readonly nodesWithClients?: readonly string[] | undefined;
+  readonly readinessRequest?: Body | undefined;
   /** Missing before format 10. `laterReads` and `doubts` are the results of `EndDecisions`. */
   readonly ending?:
     | { readonly demands: EndDemands; readonly laterReads: readonly Body[]; readonly doubts: readonly Doubts[] }
