@@ -20,7 +20,9 @@ const testGateway = (options: string, argument = "", model = gatewayModel) =>
   testServer(model, gatewayProject["gateway.mjs"], `--node-count 2 ${options}`, argument);
 
 test("only the gateway gets requests, and only when it is ready after each start, and the run repeats", async () => {
-  const { verdict, faults, difference, reasons } = await testGateway("--time-limit 8 --nemesis crash --nemesis-interval 0.5");
+  const { verdict, faults, difference, reasons } = await testGateway(
+    "--time-limit 8 --nemesis crash --nemesis-interval 0.5",
+  );
   expect([verdict, difference], reasons).toEqual(["valid", null]);
   expect(JSON.stringify(faults)).toContain("n1");
   expect(read("history.jsonl")).not.toMatch(/"node":"n0"|health/);

@@ -12,6 +12,7 @@ import { systemProblems } from "../../bench/system-limits.ts";
 import { faultKinds, meansOnBoards, whyImpossible } from "../../experiment/fault-kinds.ts";
 import { problemsOf } from "../../experiment/feasibility/problems.ts";
 import { cablesToPull } from "../../experiment/feasibility/rehearse.ts";
+import { type CommandPlace, checkEnvironmentsForRack, withEnvironments } from "../../tester/boards/environments.ts";
 import { networkProblem } from "../../tester/boards/network.ts";
 import { packProject } from "../../tester/boards/project-shipment.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
@@ -63,19 +64,24 @@ async function pack(given: ProgramWords, kind: BoardBench["kind"], shell: Shell)
   const sharesFiles = kind === "netns";
   const warn = (text: string): void => void shell.err.write(`${text}\n`);
   // An interpreter must be on the boards, which check that, and need not be on this machine.
-  const commandIn = (place: string) => withPython3(checkedWords(bin, words, place));
-  if (isHttp) {
-    const real = realpathSync(folder);
-    return packServer(commandIn(real), real, sharesFiles, warn);
-  }
+  const placeIn = (place: string): CommandPlace => ({
+    words: withPython3(checkedWords(bin, words, place)),
+    folder: place,
+    searchPath: process.env["PATH"] ?? "",
+  });
   const [name = ""] = words;
-  if (bin === undefined && isModule(words, folder)) {
+  if (!isHttp && bin === undefined && isModule(words, folder)) {
     const file = { path: resolve(folder, name), name, folder };
     // Reports an error in the file with its line.
     await tryInProcess(file, async () => undefined);
     return packProject(await projectOf(file), name, warn);
   }
-  return packCommand(commandIn(folder), folder, sharesFiles);
+  const place = placeIn(isHttp ? realpathSync(folder) : folder);
+  if (kind === "rack") checkEnvironmentsForRack(place, warn);
+  const shipment = isHttp
+    ? await packServer(place.words, place.folder, sharesFiles, warn)
+    : packCommand(place.words, place.folder, sharesFiles);
+  return kind === "rack" ? shipment : withEnvironments(shipment, place);
 }
 
 /** Boards get the executable of a program in Go, and so need no compiler. */

@@ -52,3 +52,17 @@ export default {
 export const generate = (random) => ({ method: random.pick(["GET", "POST"]), path: "/count" });
 `,
 };
+
+/** A server in Python for the same model, on one node. */
+export const pythonCounter = `
+import os
+from wsgiref.simple_server import make_server
+posts = []
+def app(request, respond):
+    respond("200 OK", [("content-type", "application/json")])
+    if request["REQUEST_METHOD"] == "GET":
+        return [b"%d" % len(posts)]
+    posts.append(1)
+    return []
+make_server("", int(os.environ["PORT"]), app).serve_forever()
+`;

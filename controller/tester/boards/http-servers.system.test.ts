@@ -1,5 +1,5 @@
 import { spawnSync } from "node:child_process";
-import { chmodSync, readFileSync, writeFileSync } from "node:fs";
+import { chmodSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
@@ -10,7 +10,7 @@ import { netnsRackParts, startNetnsRack } from "../../bench/netns/rack.fixture.t
 import { missOfTestRun, repeatAfterStall } from "../../bench/stalls.fixture.ts";
 import { writeProject } from "../programs/project.fixture.ts";
 import { gatewayProject } from "./gateway.fixture.ts";
-import { counterProject } from "./http-servers.fixture.ts";
+import { counterProject, pythonCounter } from "./http-servers.fixture.ts";
 
 const withModel = "test --model model.mjs --node-count 2 --rate 30 --time-limit 4";
 
@@ -89,16 +89,39 @@ describe.skipIf(lacks(...netnsRackParts))("HTTP servers on boards", () => {
     expect(stdout).toContain("1 process killed, 1 process paused");
   });
 
+  it.each([
+    ["netns", ".venv/bin/python -m framework"],
+    ["netns", "sh start.sh"],
+    ["local", ".venv/bin/serve"],
+  ])("given a %s bench, then `%s` has the packages of the project's virtual environment", async (bench, command) => {
+    const folder = project({ "start.sh": ". .venv/bin/activate; exec serve" });
+    spawnSync("/usr/bin/python3", ["-m", "venv", "--without-pip", ".venv"], { cwd: folder });
+    const [library] = readdirSync(join(folder, ".venv/lib"));
+    writeProject(join(folder, ".venv"), {
+      [`lib/${library}/site-packages/framework.py`]: pythonCounter,
+      "bin/serve": `#!${folder}/.venv/bin/python\nimport framework`,
+    });
+    chmodSync(join(folder, ".venv/bin/serve"), 0o755);
+    const line = `test --model model.mjs --node-count 1 --time-limit 1 --bench ${bench} -- ${command}`;
+    const { status, text } = await adrift(line, folder);
+    expect(status, text).toBe(0);
+  });
+
   it("given a gateway with a warm-up, cookies and a stream, then only it gets requests, and only when it is ready", async () => {
     const crash = `nodes: 2\n${experiment("node gateway.mjs", "fault: crash, target: n1")}`;
-    const folder = project({ ...gatewayProject, "model.mjs": gatewayProject["gateway-model.mjs"], "crash.yaml": crash });
+    const folder = project({
+      ...gatewayProject,
+      "model.mjs": gatewayProject["gateway-model.mjs"],
+      "crash.yaml": crash,
+    });
     const { status, text } = await adrift("run crash.yaml --bench netns", folder);
     expect([status, text]).toEqual([0, expect.stringContaining("1 process killed")]);
     expect(stored(folder, "history.jsonl")).not.toMatch(/"node":"n0"|health/);
   });
 
   it("given a gateway that never becomes ready, then the verdict is unknown, with its last answer", async () => {
-    const line = "test --model gateway-model.mjs --node-count 2 --bench local --start-limit 5 -- node gateway.mjs never-ready";
+    const line =
+      "test --model gateway-model.mjs --node-count 2 --bench local --start-limit 5 -- node gateway.mjs never-ready";
     expect(await adrift(line, project(gatewayProject))).toEqual({
       status: 2,
       text: expect.stringContaining("n1 listens, but has not become ready"),

@@ -22,6 +22,8 @@ export type Shipment = {
   readonly ownsOutput?: boolean;
   /** The text of the built-in adapter, if the command starts an HTTP server. */
   readonly adapter?: string;
+  /** Absolute paths on this machine that a confined program may read, each after those that contain it. */
+  readonly sharedFolders?: readonly string[];
 };
 
 /** A file or a link of a shipment. */
@@ -31,7 +33,7 @@ export type ShippedFile = {
   readonly base64: string;
   /** The absolute path of a large file, for boards on the same machine. `base64` then has only its beginning. */
   readonly source?: string;
-  /** Makes it a link to this path, which is relative to the link. */
+  /** Makes it a link to this path, which is relative to the link, or one of `sharedFolders`. */
   readonly link?: string;
 };
 

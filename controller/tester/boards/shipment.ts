@@ -4,7 +4,7 @@ import { statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, relative, resolve, sep } from "node:path";
 import { readBytes } from "../../base/file-system.ts";
 import { UserError } from "../../base/shell.ts";
-import { entriesMax, filesIn, portablePath } from "../programs/project-files.ts";
+import { entriesMax, environmentAround, filesIn, portablePath } from "../programs/project-files.ts";
 import type { Shipment, ShippedFile } from "./protocol.ts";
 import { bytesOf, mibMax, shippedFile } from "./shipment-parts.ts";
 
@@ -33,7 +33,7 @@ export function packCommand(words: readonly string[], folder: string, sharesFile
   return packFiles(words, folder, files, unsent);
 }
 
-/** The files and folders that a command names, except those of the system. */
+/** The files and folders that a command names, except those of the system and of virtual environments. */
 export function pathsNamedBy(words: readonly string[], folder: string): readonly string[] {
   return words.flatMap((word, at) => pathIn(word, at === 0, folder) ?? []);
 }
@@ -71,10 +71,15 @@ function unsentFile(source: string, path: string): ShippedFile {
   return { path, isExecutable: (statSync(source).mode & 0o100) !== 0, base64, source };
 }
 
+/** Whether each board has a path itself, for a command that starts in this folder. */
+export function isOfSystem(path: string, folder: string): boolean {
+  return ofSystem.test(path) && !path.startsWith(folder + sep);
+}
+
 /** The file or folder that a word of the command names; `null` if it is anything else. */
 function pathIn(word: string, isFirst: boolean, folder: string): string | null {
   const path = resolve(folder, word);
-  const isOwn = !ofSystem.test(path) || path.startsWith(folder + sep);
+  const isOwn = !isOfSystem(path, folder) && environmentAround(path, folder) === undefined;
   if (word === "" || !isOwn || (isFirst && !/[/\\]/.test(word))) return null;
   try {
     const stats = statSync(path);

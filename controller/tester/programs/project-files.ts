@@ -19,12 +19,23 @@ export function filesIn(top: string, skipped = leftOut): { readonly files: strin
     for (const entry of orElse(() => readdirSync(folder, { withFileTypes: true }), [])) {
       const path = join(folder, entry.name);
       if (skipped.test(entry.name)) continue;
-      if (entry.isDirectory()) folders.push(path);
+      if (entry.isDirectory() && !isEnvironment(path)) folders.push(path);
       else if (orElse(() => statSync(path).isFile(), false)) files.push(path);
     }
     if (files.length + folders.length > entriesMax) return { files, isComplete: false };
   }
   return { files, isComplete: true };
+}
+
+/** Whether a folder is a virtual environment of Python, or one of conda. */
+export function isEnvironment(folder: string): boolean {
+  return ["pyvenv.cfg", "conda-meta"].some((mark) => existsSync(join(folder, mark)));
+}
+
+/** The environment that contains a path. One that also contains the project's folder does not count. */
+export function environmentAround(path: string, project: string): string | undefined {
+  const above = foldersUpFrom(project);
+  return foldersUpFrom(path).find((folder) => !above.includes(folder) && isEnvironment(folder));
 }
 
 /** Whether a file that a program imports may need translation. Packages in JavaScript and add-ons never do. */

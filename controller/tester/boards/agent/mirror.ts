@@ -3,10 +3,11 @@
  * or a named pipe is another inode, and so leads to no server of the machine.
  */
 
-import { lstatSync, readdirSync, readFileSync } from "node:fs";
+import { lstatSync, readdirSync, readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { orElse } from "../../../base/file-system.ts";
 import type { MountSpace } from "../../../bench/disks/mount-space.ts";
+import { foldersUpFrom } from "../../programs/project-files.ts";
 
 /** These are empty, or get mounts of their own. */
 const replaced = ["/dev", "/proc", "/run", "/sys", "/tmp"];
@@ -40,6 +41,29 @@ export function mirrorMachine(space: MountSpace, root: string): void {
     ),
   );
   space.runSync(build, root, ...entriesOf("/", mountPoints));
+}
+
+/** Shell lines that add folders to `$root`, read-only and at their own paths. They consume the arguments from `sharingWords`. */
+export const shareFolders = `
+while [ "$1" != end ]; do
+  (umask 022; mkdir -p "$root$2")
+  case $1 in
+    empty) mount -n -t tmpfs -o mode=755,size=1m tmpfs "$root$2" ;;
+    overlay) (cd "$2"; mount -n -t overlay -o ro,lowerdir=.:/proc/self/fd/9 overlay "$root$2" 9<"$root/.empty") ;;
+  esac
+  shift 2
+done
+shift`;
+
+/** A folder on the way that other users cannot enter, such as a home, is replaced by an empty one. */
+export function sharingWords(folders: readonly string[]): readonly string[] {
+  const isClosed = (folder: string) => (orElse(() => statSync(folder).mode, 0) & 0o001) === 0;
+  const closed = new Set(folders.flatMap((folder) => foldersUpFrom(folder).slice(1).findLast(isClosed) ?? []));
+  return [
+    ...[...closed].flatMap((folder) => ["empty", folder]),
+    ...folders.flatMap((folder) => ["overlay", folder]),
+    "end",
+  ];
 }
 
 /** An overlay does not show the mounts below it, so a folder that has some is rebuilt from its entries. */

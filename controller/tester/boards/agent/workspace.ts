@@ -25,7 +25,7 @@ import { needsPrepared } from "../../../experiment/fault-kinds.ts";
 import type { ProgramCommand } from "../../programs/command.ts";
 import { findPython, withPythonSettings } from "../../programs/python.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
-import { mirrorMachine } from "./mirror.ts";
+import { mirrorMachine, shareFolders, sharingWords } from "./mirror.ts";
 import { ipAddressesIn, serverAddressesIn } from "./node-addresses.ts";
 import type { Overlay } from "./overlay.ts";
 import { WallClock } from "./wall-clock.ts";
@@ -71,6 +71,7 @@ mount -n --bind "$node" "$home/bin/node"
 mount -n --rbind "$home" "$root${inside}"
 mount -n --bind /proc "$root/proc"
 for shared in /tmp /dev/shm /run; do mount -n -t tmpfs -o size=16m,nr_inodes=1k tmpfs "$root$shared"; done
+${shareFolders}
 echo 1000 >/proc/self/oom_score_adj
 unshare --root="$root" --wd="${inside}/files/$start" prlimit --nproc="$threads" --fsize="$bytes" --core=0 -- \\
   setpriv --reuid="$user" --regid="$user" --clear-groups --no-new-privs --bounding-set=-all -- sh -c 'exec "$@"' sh "$@"
@@ -213,10 +214,10 @@ export class Workspace {
     spawnSync("sync", ["--file-system", files]);
   }
 
-  /** Whether the program's user can run a command, which is given by its name or its absolute path. */
+  /** Whether the program's user can run a command, which is given by its name or its path. */
   hasCommand(name: string): boolean {
     if (this.unconfined !== null && name === "python3") return findPython(name) !== null;
-    if (this.unconfined !== null) return name === "node" || name.startsWith("/") || platform.findProgram(name) !== null;
+    if (this.unconfined !== null) return name === "node" || /[/\\]/.test(name) || platform.findProgram(name) !== null;
     return this.#run(["sh", "-c", 'test -x "$(command -v "$1")"', "sh", name]).status === 0;
   }
 
@@ -330,6 +331,7 @@ export class Workspace {
         enter,
         "sh",
         ...values,
+        ...sharingWords(program.sharedFolders ?? []),
         ...command,
       ],
       folder: "/",
