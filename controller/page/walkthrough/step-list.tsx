@@ -103,7 +103,8 @@ export function StepSentence({ steps, at, lengthMax = Number.POSITIVE_INFINITY }
       )}{" "}
       {reply && (
         <span class="answer">
-          <i>{isOfService ? "→" : "answer"}</i> <code>{shortened(reply.text, lengthMax)}</code>
+          {isOfService ? <code>→&nbsp;</code> : <i>answer </i>}
+          <code>{shortened(reply.text, lengthMax)}</code>
         </span>
       )}{" "}
       {loss && <b class="damage">lost: {loss}</b>} {remarks.length > 0 && <i>{remarks.join(" · ")}</i>}

@@ -35,7 +35,8 @@ export function faultSteps(
     const { kind, text, endText, fromUs, toUs } = fault;
     const [from = ""] = [
       ...namesIn(text).filter((name) => nodes.includes(name)),
-      ...(kind === "failover" ? services : []),
+      // In real time, no traffic shows their names.
+      ...(kind === "failover" ? [...services, "services"] : []),
       ...nodes,
     ];
     const common = { from, remarks: [], role: "cause" } as const;

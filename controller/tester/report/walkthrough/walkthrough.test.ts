@@ -1,9 +1,10 @@
 /** What a walkthrough chooses from a run that was not shrunk. */
 
-import { expect, test } from "vitest";
+import { describe, expect, test } from "vitest";
 import type { Body } from "../../../../device/node/message.ts";
 import type { Flight, NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
+import { wordsOf } from "../../plan/faults/words.ts";
 import type { StoredRecords } from "./model.ts";
 import { walkthroughOf } from "./walkthrough.ts";
 
@@ -96,4 +97,47 @@ test("given two equal open requests between nodes, then a response is assigned t
   const steps = walkthroughOf({ ...largeRun(), events: [...requests, response] }).detailed.slice(1, 4);
   expect(steps.map(({ text }) => text)).toEqual(["POST /copy", "POST /copy", "POST /copy → 204"]);
   expect(new Set(steps.map(({ exchange }) => exchange)).size).toBe(3);
+});
+
+describe("given a run with Redis", () => {
+  const command = { type: "redis", command: "INCR 250", subject: "250" };
+  const between = (atUs: number, by: string, dest: string, body: Body, lost: Flight["lost"] = null): Flight => ({
+    ...toReplica(atUs, body, lost),
+    by,
+    message: { src: by, dest, body },
+    checksum: "",
+  });
+  const traffic = [
+    between(25_100_100, "n0", "redis", { ...command, msg_id: 1 }),
+    between(25_100_250, "redis", "n0", { ...command, in_reply_to: 1, reply: "7" }, "reset"),
+  ];
+  const target = { kind: "named", names: ["n0"] } as const;
+
+  function withFault(fault: Parameters<typeof wordsOf>[0], flights = traffic) {
+    const run = largeRun();
+    const events = [...run.events.filter(({ kind }) => kind === "starts"), ...flights];
+    const faults = run.faults.map((each) => ({ ...each, ...wordsOf(fault, target.names) }));
+    return walkthroughOf({ ...run, events, faults });
+  }
+
+  test("when a reply is lost, then its step shows that the command was executed", () => {
+    const steps = withFault({ kind: "reset", target }).brief.filter(({ isOfService }) => isOfService);
+    expect(steps).toMatchObject([
+      { from: "n0", to: "redis", label: "INCR 250" },
+      { from: "redis", label: "7", loss: "the connection was reset", remarks: ["redis has executed the command"] },
+    ]);
+  });
+
+  test.each([
+    [{ kind: "reset", target }, "n0", "resets"],
+    [{ kind: "disconnect", target, loses: "both" }, "n0", "cut off from redis"],
+    [{ kind: "disconnect", target, loses: "incoming" }, "n0", "cut off from redis"],
+    [{ kind: "failover" }, "redis", "failover"],
+  ] as const)("then the fault %j is drawn in the row of %s", (fault, node, label) => {
+    expect(withFault(fault).periods).toMatchObject([{ node, label }]);
+  });
+
+  test("when its traffic is not recorded, then a failover is not drawn at a node", () => {
+    expect(withFault({ kind: "failover" }, []).brief.find(({ kind }) => kind === "fault")?.from).toBe("services");
+  });
 });
