@@ -17,7 +17,7 @@ write(
     step: (sum) => ({ state: sum + 1, output: { status: 200, body: sum + 1 } }),
     partition: ({ path }) => path,
   };
-  export const generate = (_random, { index }) => ({ method: "POST", path: "/" + Math.floor(index / 20) });`,
+  export const generate = (_random, { index }) => ({ method: "POST", path: "/" + Math.floor(index / 200) });`,
 );
 
 /** @param add The body of an asynchronous function of `key`. */
@@ -70,7 +70,7 @@ test("a pause finds a lock that is held only for milliseconds", async () => {
     await redis.del("lock");
     return sum;`;
   const options = "--with redis --node-count 2 --time-limit 8 --rate 10 --nemesis pause --nemesis-interval 1";
-  expect((await testServer(atMostOnce, add, options)).verdict).toBe("invalid");
+  expect((await testServer(ioredis(), add, options)).verdict).toBe("invalid");
 });
 
 test("faults of services that the program does not use give no verdict", async () => {
