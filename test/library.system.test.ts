@@ -11,7 +11,8 @@ const project = join(top, "project");
 
 beforeAll(async () => {
   install(project, await pack(top));
-  for (const tool of ["typescript", "tsx", "vitest", "express", "@types/node", ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
+  const packages = ["typescript", "tsx", "vitest", "express", "ioredis", "@types/node"];
+  for (const tool of [...packages, ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
     const link = join(project, "node_modules", tool);
     rmSync(link, { recursive: true, force: true });
     mkdirSync(dirname(link), { recursive: true });
@@ -55,7 +56,8 @@ describe.each(libraryGuides)("given the files of %s in a project that has instal
   });
 
   for (const [at, { language, notes, text, after }] of blocks.entries()) {
-    if (language !== "sh") continue;
+    // `guide-postgres.system.test.ts` has the database for this command.
+    if (language !== "sh" || notes.includes("postgres")) continue;
     test(`then ${text.trim()} ends as the page shows`, () => {
       const env = { ...userEnv, NO_COLOR: "1" };
       const { status, stdout, stderr } = spawnSync("sh", ["-ec", text], {
