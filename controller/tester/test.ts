@@ -138,7 +138,8 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
     if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
       return await real(new OutsideWorld(withoutTurns[isServer ? "server" : "node"]));
     }
-    return await withPorts({ kind: "command", command, keepsTurns: true }, plan.settings, tools, (known) =>
+    const resetting = { ...tools, reset: () => reset(plan, tools) };
+    return await withPorts({ kind: "command", command, keepsTurns: true }, plan.settings, resetting, (known) =>
       runHere(plan, known, null, watcher, tools),
     );
   } catch (error) {

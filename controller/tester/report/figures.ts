@@ -9,6 +9,7 @@ import type { Draw } from "../plan/swarm.ts";
 import type { MessageCounts, RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
 import type { RunCosts } from "../verdict/costs.ts";
+import { earlierStateCaveats } from "../verdict/earlier-state.ts";
 import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
 import { fixedPortCaveats } from "../verdict/fixed-ports.ts";
@@ -130,6 +131,7 @@ export function caveatsOf({
   caveats.push(...weakFaults(result));
   if (verdict === "valid")
     caveats.push(
+      ...earlierStateCaveats(result),
       ...littleToLose(result),
       ...serverErrors(result, judged),
       ...hanging(judged),

@@ -14,12 +14,14 @@ import { startUsMax } from "./run.ts";
 import { hasServers } from "./run-sockets.ts";
 
 type Settings = Omit<RunSettings, "seed" | "isRealTime">;
+/** `reset` is called before each run. */
+type DiscoveryTools = RunTools & { reset(): Promise<void> };
 
 /** Does the work. If one of its runs needs the ports, discovers them and begins again. */
 export async function withPorts<Result>(
   program: CommandProgram,
   settings: Settings,
-  tools: RunTools,
+  tools: DiscoveryTools,
   work: (program: CommandProgram) => Promise<Result>,
 ): Promise<Result> {
   try {
@@ -34,13 +36,14 @@ export async function withPorts<Result>(
  * Lets the nodes run without requests and faults, for as long as a start may take. A node may open its port only after it has
  * reached another, so a round in which one has failed or has not become ready is repeated with the ports found so far.
  */
-async function discoverPorts(program: CommandProgram, settings: Settings, tools: RunTools): Promise<KnownPorts> {
+async function discoverPorts(program: CommandProgram, settings: Settings, tools: DiscoveryTools): Promise<KnownPorts> {
   const idle = { ...withoutFaults({ ...settings, isRealTime: false }), durationUs: startUsMax, requestsPerSecond: 0 };
   const { cleanup, logFolder } = tools;
   const watcher = { onProgress: () => undefined, isInterrupted: tools.watcher.isInterrupted };
   let known: KnownPorts = { opened: [], fixed: [] };
   for (let round = 0; round <= settings.bench.boards.length; round += 1) {
     const tentative: CommandProgram = { ...program, ports: { ...known, isTentative: true } };
+    await tools.reset();
     const result = await executeRun(idle, tentative, { cleanup, logFolder, watcher });
     const { nodes, events, beganAtUs, openedPorts: opened = [] } = result;
     const found = { opened, fixed: hasServers(idle) ? fixedPortsIn(opened) : [] };

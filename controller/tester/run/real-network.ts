@@ -163,6 +163,6 @@ export class RealNetwork {
     ).length;
     const ports = likelyDatabasePorts(process.env).filter((port) => !this.#watch.isServed(port));
     const server = answers === 0 ? undefined : this.#watch.findBusyServer(ports, answers / 2);
-    return server && addressText(server);
+    return server === undefined ? this.#watch.usedDatabaseSocket : addressText(server);
   }
 }

@@ -13,6 +13,9 @@ export type InternetSocket = {
   readonly inode: string;
 };
 
+/** A Unix socket of a server. */
+export type NamedSocket = { readonly inode: string; readonly path: string; readonly isConnected: boolean };
+
 /** The sockets in the network namespace of a process, for IPv4 and IPv6. */
 export function internetSockets(protocol: "tcp" | "udp", pid: number | "self" = "self"): readonly InternetSocket[] {
   return [...rowsOf(pid, protocol), ...rowsOf(pid, `${protocol}6`)].map(
@@ -26,8 +29,12 @@ export function internetSockets(protocol: "tcp" | "udp", pid: number | "self" = 
 }
 
 /** The Unix sockets that have a path: those that listen, and those that they have accepted. */
-export function namedSockets(pid: number | "self" = "self"): readonly { inode: string; path: string }[] {
-  const all = rowsOf(pid, "unix").map(([, , , , , , inode = "", path = ""]) => ({ inode, path }));
+export function namedSockets(pid: number | "self" = "self"): readonly NamedSocket[] {
+  const all = rowsOf(pid, "unix").map(([, , , , , state, inode = "", path = ""]) => ({
+    inode,
+    path,
+    isConnected: state === "03",
+  }));
   // The launcher tsx talks to its child through a named socket.
   return all.filter(({ path }) => path !== "" && !/\/tsx-/.test(path));
 }

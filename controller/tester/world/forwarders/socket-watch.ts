@@ -12,13 +12,17 @@ import { type InternetSocket, internetSockets, namedSockets } from "../../progra
 type OwnSocket = InternetSocket & { readonly node: string };
 
 const dnsPort = 53;
+/** The usual names of the Unix sockets of databases. */
+const databaseSocket = /(\.s\.PGSQL\.\d+|(mysql|maria|redis|valkey|mongo|memcache)[^/]*)$/;
 /** Linux chooses ports from this one on for sockets that ask for none. */
 const ephemeralPortMin = 32_768;
 
 /** What the looks during one run have shown. All collections only grow. */
 export class SocketWatch {
+  /** A database's Unix socket that has accepted a connection during the run. Linux does not list from which process. */
+  usedDatabaseSocket: string | undefined;
   readonly #addresses: readonly NodeAddress[];
-  /** The connections of this machine from before the run. */
+  /** The connections of this machine from before the run. Those on Unix sockets are listed by their inodes. */
   readonly #earlier: ReadonlySet<string>;
   /** Its other connections, also those that have ended and so have no owner. */
   readonly #connections = new Map<string, InternetSocket>();
@@ -30,7 +34,9 @@ export class SocketWatch {
   /** @param addresses Empty in virtual time, where no look is taken before the run. */
   constructor(addresses: readonly NodeAddress[]) {
     this.#addresses = addresses;
-    this.#earlier = new Set(addresses.length === 0 ? [] : internetSockets("tcp").map(keyOf));
+    this.#earlier = new Set(
+      addresses.length === 0 ? [] : [...internetSockets("tcp").map(keyOf), ...namedSockets().map(({ inode }) => inode)],
+    );
   }
 
   get hasSeenSockets(): boolean {
@@ -59,7 +65,11 @@ export class SocketWatch {
     keepOwn(internetSockets("udp"), this.#udp);
     for (const socket of tcp)
       if (!socket.isListening && !this.#earlier.has(keyOf(socket))) this.#connections.set(keyOf(socket), socket);
-    for (const node of namedSockets().flatMap(({ inode }) => owners.get(inode) ?? [])) this.#named.add(node);
+    for (const { inode, path, isConnected } of namedSockets()) {
+      const node = owners.get(inode);
+      if (node !== undefined) this.#named.add(node);
+      else if (isConnected && !this.#earlier.has(inode) && databaseSocket.test(path)) this.usedDatabaseSocket = path;
+    }
   }
 
   /** The connections of nodes to servers that are neither nodes nor forwarders. */
