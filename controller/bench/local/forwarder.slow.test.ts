@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { afterEach, beforeEach, describe, expect, test, vi } from "vitest";
+import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { errorCode } from "../../../device/errors.ts";
 import { Forwarder } from "./forwarder.ts";
 import { createTestServer, dial, type TestServer, type TestSocket } from "./sockets.fixture.ts";
@@ -201,6 +201,27 @@ describe("a cut path", () => {
     await settle();
     expect(broker.sockets).toEqual([]);
   });
+
+  test.each([
+    ["after a timeout", 300, []],
+    ["at once", 0, ["request"]],
+  ])(
+    "given a client that connects, writes and closes %s, then the broker gets what a real cable would deliver",
+    async (_when, waitMs, texts) => {
+      const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+      onTestFinished(() => clock.mockRestore());
+      forwarder.setDirections(cut);
+      const client = await connectThrough();
+      client.socket.write("request");
+      await settle();
+      clock.mockReturnValue(waitMs);
+      client.socket.end();
+      await settle();
+      forwarder.setDirections(whole);
+      await settle();
+      expect(broker.sockets.map((each) => each.text())).toEqual(texts);
+    },
+  );
 });
 
 describe("a path that is cut in one direction", () => {

@@ -4,6 +4,9 @@
  * A closed direction loses nothing and closes nothing. Data is held back, first here, then in the kernel's buffers, until the
  * sender blocks. When the direction opens, everything continues in order. If the sender closed the connection meanwhile, its
  * FIN follows the data; an RST replaces the data, since a host that has reset a connection does not retransmit.
+ *
+ * On a cut cable, `connect` would wait, but here it succeeds. A client that then waits and closes has given up, and in reality would
+ * have sent nothing. So its data is dropped. That of a client that closes at once is kept, since it would still be connecting.
  */
 
 import { connect, type Socket } from "node:net";
@@ -15,8 +18,8 @@ export type Directions = { readonly toServer: boolean; readonly toClient: boolea
 /** `near` is the client's end, `far` the server's. */
 export type EndName = "near" | "far";
 
-/** Where a server listens. */
-export type Endpoint = { readonly host: string; readonly port: number };
+/** Where a server listens. The `path` of a Unix socket takes precedence. */
+export type Endpoint = { readonly host: string; readonly port: number; readonly path?: string };
 
 /** The server of one connection. `tap` sees the bytes of both ends when they reach the forwarder. */
 export type Upstream = Endpoint & {
@@ -35,6 +38,8 @@ export type Route = {
 
 /** The limit of data that is held here. Only a socket that is read reports a reset. */
 const heldBytesMax = 1024 * 1024;
+/** A client that closes later than this has waited for an answer. */
+const atOnceMsMax = 50;
 
 type End = {
   /** `null` until connected. */
@@ -56,6 +61,7 @@ export class Link {
   readonly #far: End;
   readonly #route: Route;
   readonly #onOver: () => void;
+  readonly #acceptedMs = performance.now();
   /** `null` until the far end is connected. */
   #upstream: Upstream | null = null;
 
@@ -86,15 +92,21 @@ export class Link {
     const end = name === "near" ? this.#near : this.#far;
     if (end.socket === null) return;
     this.#lose(end);
-    resetSocket(end.socket);
+    this.#reset(end);
   }
 
   /** Resets both connections. */
   destroy(): void {
-    for (const { socket, timer } of [this.#near, this.#far]) {
-      clearTimeout(timer);
-      if (socket !== null) resetSocket(socket);
+    for (const end of [this.#near, this.#far]) {
+      clearTimeout(end.timer);
+      this.#reset(end);
     }
+  }
+
+  /** A Unix socket can only be closed. */
+  #reset({ socket }: End): void {
+    if (socket === this.#far.socket && this.#upstream?.path !== undefined) socket?.destroy();
+    else if (socket !== null) resetSocket(socket);
   }
 
   /** Connects to the server if both directions are open, as a TCP handshake needs. */
@@ -106,8 +118,8 @@ export class Link {
       this.#lose(far);
       return;
     }
-    const { host, port, localAddress } = this.#upstream;
-    far.socket = connect({ host, port, noDelay: true, allowHalfOpen: true, ...(localAddress && { localAddress }) });
+    const { tap: _, ...address } = this.#upstream;
+    far.socket = connect({ ...address, noDelay: true, allowHalfOpen: true });
     this.#listen(far, far.socket);
     for (const { bytes } of near.held) this.#upstream.tap?.("near", bytes);
     this.#forward(near);
@@ -118,7 +130,9 @@ export class Link {
     socket.on("drain", () => this.#forward(this.#otherOf(end)));
     socket.on("end", () => {
       end.state = "ended";
-      this.#forward(end);
+      const hasGivenUp = this.#far.socket === null && performance.now() - this.#acceptedMs > atOnceMsMax;
+      if (hasGivenUp) this.losePower("near");
+      else this.#forward(end);
     });
     // "close" always follows, and reports the error.
     socket.on("error", () => undefined);
@@ -163,7 +177,7 @@ export class Link {
       return;
     }
     if (end.state === "gone") {
-      resetSocket(other.socket);
+      this.#reset(other);
       return;
     }
     if (other.state === "gone") return;

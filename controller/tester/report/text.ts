@@ -82,7 +82,7 @@ function summaryOf({ result, judged, seed, runs, series }: ReportedRun, figures:
     ...(lostWrites > 0 ? [`The final reads lack ${count(lostWrites, "acknowledged write")}`] : []),
     `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
     ...(hangingRequests > 0 ? [`${count(hangingRequests, "request")} still hung at the end`] : []),
-    ...(result.hasNetwork === true || (messages === 0 && result.backing !== undefined)
+    ...(result.hasNetwork === true || (messages === 0 && (result.backing ?? result.touches) !== undefined)
       ? []
       : [`${count(messages, "message")} between nodes`]),
     ...(runs > 1 && series?.joined === undefined ? [`run ${runs}, with seed ${seed}`] : []),

@@ -36,11 +36,11 @@ export const databasePorts: ReadonlyMap<string, number> = new Map(
 const usualPorts = new Map([...databasePorts, ["http", 80], ["ws", 80], ["https", 443], ["wss", 443]]);
 
 const forms = 'It must be a URL such as postgres://user@localhost:5432/db, or host:port, or "host=… port=…"';
-const unixSocket = "names a Unix socket, but a forwarder needs TCP. Give a host and a port";
+const unixSocket = "names a Unix socket, which only the addresses of PostgreSQL may. Give a host and a port";
 
 /** The part before the hosts, with its scheme; the hosts; and the rest. Go's driver for MySQL puts the host in `tcp(…)`. */
 const url = /^((?:([a-z][\w+.:-]*):\/\/)?(?:[^/?#]*@)?(?:tcp\()?)([^/?#;)]*)(.*)$/is;
-const hostAndPort = /^(?:\[([\da-f:.]+)]|([\w.-]+))(?::(\d{1,5}))?$/i;
+const hostAndPort = /^(?:\[([\da-f:.]+)]|([\w.-]+|\/[^:]*))(?::(\d{1,5}))?$/i;
 const keywordPair = /\s*(\w+)\s*=\s*('(?:\\.|[^'\\])*'|(?:\\.|[^\s'\\])*)/gy;
 
 /** @param environment libpq takes a missing port from there. @throws {BadAddress} */
@@ -59,38 +59,51 @@ export function parseServerAddress(text: string, environment: NodeJS.ProcessEnv 
   };
 }
 
-/** `host:port`, with brackets for IPv6. */
-export function addressText({ host, port }: Endpoint): string {
-  return `${host.includes(":") ? `[${host}]` : host}:${port}`;
+/** `host:port`, with brackets for IPv6; or the path of a Unix socket. */
+export function addressText({ host, port, path }: Endpoint): string {
+  return path ?? `${host.includes(":") ? `[${host}]` : host}:${port}`;
 }
 
 function parseUrl(text: string, environment: NodeJS.ProcessEnv): ServerAddress {
   const [, before = "", scheme = "", hosts = "", rest = ""] = url.exec(text) ?? [];
   // As in `jdbc:postgresql`, or `postgresql+psycopg`.
   const schemes = scheme.toLowerCase().split(/[+:]/);
-  if (
-    schemes.includes("unix") ||
-    /^(\/|%2f|unix[(:])/i.test(hosts || text) ||
-    /[?&](host|(unix_)?socket\w*)=(\/|%2f)/i.test(rest)
-  )
-    throw new BadAddress(unixSocket);
   if (schemes.includes("srv"))
     throw new BadAddress("leaves its hosts to a lookup in DNS. List them, each with its port");
-  if (/[?&](host|hostaddr|port)=/.test(rest))
-    throw new BadAddress(
-      "has a host or a port in its query. Put them before the path, as in postgres://localhost:5432/db",
-    );
   // Otherwise a part of the password would pass for the host.
   if (/^[^=]*@/.test(rest))
     throw new BadAddress("has an @ after its host. Percent-encode the characters / ? # in a password");
   const usual = schemes.map((each) => usualPorts.get(each)).find((port) => port !== undefined);
-  const port = usual === databasePorts.get("postgres") ? postgresPort(environment) : usual;
-  const servers = hosts.split(",").map((each) => {
+  const isPostgres = usual === databasePorts.get("postgres");
+  const kept = isPostgres ? rest.replaceAll(/(?<=[?&])(host|port)=[^&]*&?/g, "").replace(/[?&]$/, "") : rest;
+  const isPath = !isPostgres && /^(\/|%2f|unix[(:])/i.test(hosts || text);
+  if (isPath || schemes.includes("unix") || /[?&](host|(unix_)?socket\w*)=(\/|%2f)/i.test(kept))
+    throw new BadAddress(unixSocket);
+  if (/[?&](host|hostaddr|port)=/.test(kept))
+    throw new BadAddress(
+      "has a host or a port in its query. Put them before the path, as in mysql://localhost:3306/db",
+    );
+  const servers = isPostgres ? postgresServers(hosts, rest, environment) : serversIn(hosts, usual);
+  return { servers, withServers: (others) => `${before}${others.map(addressText).join()}${kept}` };
+}
+
+function serversIn(hosts: string, usualPort: string | number | undefined): readonly Endpoint[] {
+  return hosts.split(",").map((each) => {
     const [isMatch, ipv6, name, given] = hostAndPort.exec(each.trim()) ?? [];
     if (isMatch === undefined) throw new BadAddress(`names no host. ${forms}`);
-    return endpointOf(ipv6 ?? name ?? "", given ?? port);
+    return endpointOf(ipv6 ?? name ?? "", given ?? usualPort);
   });
-  return { servers, withServers: (others) => `${before}${others.map(addressText).join()}${rest}` };
+}
+
+/** A host or a port in the query replaces the one before the path. */
+function postgresServers(hosts: string, rest: string, environment: NodeJS.ProcessEnv): readonly Endpoint[] {
+  const query = new URLSearchParams(rest.split("?")[1]);
+  const [host, port] = [query.get("host"), query.get("port")];
+  const servers =
+    host === null
+      ? serversIn(hosts.replaceAll(/%2f/gi, "/"), postgresPort(environment))
+      : serversIn(host, /:(\d+)$/.exec(hosts)?.[1] ?? postgresPort(environment));
+  return port === null ? servers : servers.map((each) => endpointOf(each.host, port));
 }
 
 function parseKeywords(text: string, environment: NodeJS.ProcessEnv): ServerAddress {
@@ -105,12 +118,11 @@ function parseKeywords(text: string, environment: NodeJS.ProcessEnv): ServerAddr
   const hostKey = listOf("hostaddr") === undefined ? "host" : "hostaddr";
   const [hosts = [""], ports = []] = [listOf(hostKey), listOf("port")];
   const servers = hosts.map((host, place) => {
-    if (/^[/@]/.test(host)) throw new BadAddress(unixSocket);
-    if (!/^[\w.:-]+$/.test(host)) throw new BadAddress(`names no host. ${forms}`);
+    if (!/^([\w.:-]+|\/.*)$/.test(host)) throw new BadAddress(`names no host. ${forms}`);
     return endpointOf(host, ports[ports.length === 1 ? 0 : place] || postgresPort(environment));
   });
   const kept = pairs.filter(({ key }) => key !== hostKey && key !== "port").map(({ whole }) => whole.trim());
-  const listed = (others: readonly Endpoint[], field: keyof Endpoint) => others.map((each) => each[field]).join();
+  const listed = (others: readonly Endpoint[], field: "host" | "port") => others.map((each) => each[field]).join();
   return {
     servers,
     withServers: (others) =>
@@ -122,9 +134,11 @@ function postgresPort({ PGPORT: port }: NodeJS.ProcessEnv): string | number | un
   return port || databasePorts.get("postgres");
 }
 
+/** A host that begins with a slash is the directory of PostgreSQL's Unix socket. */
 function endpointOf(host: string, given: string | number | undefined): Endpoint {
   if (given === undefined) throw new BadAddress(`names no port. ${forms}`);
   const port = Number(given);
-  if (Number.isInteger(port) && port >= 1 && port <= 65_535) return { host, port };
-  throw new BadAddress("has a port that is not a number from 1 to 65535");
+  if (!Number.isInteger(port) || port < 1 || port > 65_535)
+    throw new BadAddress("has a port that is not a number from 1 to 65535");
+  return host.startsWith("/") ? { host, port, path: `${host}/.s.PGSQL.${port}` } : { host, port };
 }
