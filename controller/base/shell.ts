@@ -56,3 +56,8 @@ export class UserError extends Error {
   /** The exit status: `usage` for wrong arguments or files, `failed` for a bench or device that failed, `unknown` without a verdict. */
   readonly kind: "usage" | "failed" | "unknown" = "usage";
 }
+
+/** A failure of Adrift's own parts. It shows nothing about the program, so the exit status must not be that of an invalid one. */
+export class NoVerdict extends UserError {
+  override readonly kind = "unknown";
+}

@@ -14,6 +14,7 @@ import type { ExitWith } from "../program.ts";
 import { addJepsenOptions } from "./jepsen-options.ts";
 import {
   availabilityOption,
+  commandOption,
   consistencyOption,
   defaultsOfAllFaults,
   faultsOption,
@@ -118,7 +119,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
       "environment variables with the addresses of databases, which faults then reach",
       variablesOption,
     )
-    .option("--before-each <command>", "a shell command that resets those databases before each run")
+    .option("--before-each <command>", "a shell command that resets those databases before each run", commandOption)
     .option("--network", "give the nodes a network, to run real servers (needs --bench netns or a rack)")
     .option(
       "--memory-limit <MiB>",

@@ -51,6 +51,12 @@ export function variablesOption(text: string, earlier: readonly string[] = []): 
   throw new InvalidArgumentError(`It must be ${variableName.rule}, without a $.`);
 }
 
+/** Checks a shell command. An empty one is usually a variable that was not set. */
+export function commandOption(text: string): string {
+  if (text.trim() !== "") return text;
+  throw new InvalidArgumentError("It must be a shell command. If there is nothing to reset, give true.");
+}
+
 /** Returns a parser for a number from `min` to `max`. It also converts other units to `unit`. */
 export function numberFrom(min: number, max: number, unit: Unit): (text: string) => number {
   return (text) => {

@@ -3,7 +3,7 @@
 import { once } from "node:events";
 import { connect } from "node:net";
 import { errorCode } from "../../../device/errors.ts";
-import { BenchFailure } from "../../base/bench.ts";
+import { NoVerdict } from "../../base/shell.ts";
 import type { EndName, Endpoint } from "../../bench/local/link.ts";
 import { addressText } from "../programs/outside/server-address.ts";
 import type { OutsideVariable } from "../programs/outside/variables.ts";
@@ -22,10 +22,10 @@ export function outsideService(variable: OutsideVariable): StartRealService {
     const forwardTo = async (server: Endpoint, node: string): Promise<Endpoint> => {
       // A certificate may be for this name.
       const host = server.host === "localhost" ? server.host : "127.0.0.1";
+      const isRenamed = host !== server.host && server.path === undefined;
       const tap = (from: EndName, bytes: Buffer): void => {
         seen.isUsed = true;
-        if (from === "near" && host !== server.host && tlsHandshake.equals(bytes.subarray(0, 2)))
-          seen.renamedForTls = server.host;
+        if (from === "near" && isRenamed && tlsHandshake.equals(bytes.subarray(0, 2))) seen.renamedForTls = server.host;
       };
       return { host, port: await forward(node, () => ({ ...server, tap })) };
     };
@@ -64,7 +64,7 @@ async function requireReachable({ name, servers }: OutsideVariable): Promise<voi
   };
   await Promise.any(servers.map(reach)).catch(({ errors: [first] }: AggregateError) => {
     const why = errorCode(first) === "ABORT_ERR" ? "ETIMEDOUT" : errorCode(first);
-    throw new BenchFailure(
+    throw new NoVerdict(
       `--outside: no server accepts connections at ${servers.map(addressText).join(", ")} (${why}). Start it, or correct ${name}.`,
     );
   });

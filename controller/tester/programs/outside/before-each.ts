@@ -7,17 +7,12 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { platform } from "../../../../device/board/platform.ts";
 import { printableLines } from "../../../../device/printable.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
-import { UserError } from "../../../base/shell.ts";
+import { NoVerdict } from "../../../base/shell.ts";
 import { killedProgramsEnded } from "../process/supervisor.ts";
 import { withoutPasswords } from "./passwords.ts";
 
 /** A shell command, and where it runs. */
 export type ResetCommand = { readonly text: string; readonly folder: string; readonly limitMs?: number };
-
-/** The test has no verdict. */
-class ResetFailure extends UserError {
-  override readonly kind = "unknown";
-}
 
 const usualLimitMs = 120_000;
 const checkEveryMs = 50;
@@ -25,7 +20,7 @@ const checkEveryMs = 50;
 const closeMsMax = 500;
 const outputLengthMax = 4_000;
 
-/** Waits until no node is alive, and runs the command. Ends it early at an interruption. @throws {UserError} if it fails or hangs */
+/** Waits until no node is alive, and runs the command. Ends it early at an interruption. @throws {NoVerdict} if it fails or hangs */
 export async function runBeforeEach(
   { text, folder, limitMs = usualLimitMs }: ResetCommand,
   cleanup: Pick<CleanupProcess, "watch" | "forget">,
@@ -62,5 +57,5 @@ export async function runBeforeEach(
   if (problem === null || isInterrupted()) return;
   const last = printableLines(withoutPasswords(output).slice(-outputLengthMax).trim()).replaceAll(/^/gm, "  ");
   const shown = output.trim() === "" ? "It printed nothing." : `Its last output:\n${last}`;
-  throw new ResetFailure(`There is no verdict, because the command of --before-each ${problem} ${shown}`);
+  throw new NoVerdict(`There is no verdict, because the command of --before-each ${problem} ${shown}`);
 }

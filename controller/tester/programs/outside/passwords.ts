@@ -1,4 +1,4 @@
-/** Keeps the passwords of addresses out of messages and stored files. */
+/** Keeps the passwords of addresses out of messages. */
 
 const inUrl = /(:\/\/[^\s:@/]*:)(?!\$)[^\s@]+(?=@)/g;
 const asSetting = /(password\s*=\s*)(?!["']?\$)(?:'[^']*'|"[^"]*"|[^\s&;'"]+)/gi;
