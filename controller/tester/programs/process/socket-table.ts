@@ -1,5 +1,6 @@
 /** Reads the tables of sockets in `/proc`. They are empty except on Linux. */
 
+import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { SocketAddress } from "node:net";
 import { orElse } from "../../../base/file-system.ts";
@@ -37,6 +38,13 @@ export function namedSockets(pid: number | "self" = "self"): readonly NamedSocke
   }));
   // The launcher tsx talks to its child through a named socket.
   return all.filter(({ path }) => path !== "" && !/\/tsx-/.test(path));
+}
+
+/** The inode of the other end of each connected Unix socket. `/proc` lacks these, so it is `null` without the program `ss`. */
+export function unixPeers(): ReadonlyMap<string, string> | null {
+  const { status, stdout } = spawnSync("ss", ["-xn"], { encoding: "latin1", timeout: 5_000 });
+  if (status !== 0) return null;
+  return new Map(Array.from(stdout.matchAll(/ (\d+) +\* (\d+) *$/gm), ([, own = "", peer = ""]) => [own, peer]));
 }
 
 function rowsOf(pid: number | "self", table: string): readonly (readonly string[])[] {

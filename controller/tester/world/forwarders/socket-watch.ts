@@ -7,7 +7,7 @@ import type { Bypass } from "../../programs/bypass.ts";
 import { ownSource } from "../../programs/local-ports.ts";
 import { addressText } from "../../programs/outside/server-address.ts";
 import { socketInodesOf } from "../../programs/process/open-resources.ts";
-import { type InternetSocket, internetSockets, namedSockets } from "../../programs/process/socket-table.ts";
+import { type InternetSocket, internetSockets, namedSockets, unixPeers } from "../../programs/process/socket-table.ts";
 
 type OwnSocket = InternetSocket & { readonly node: string };
 
@@ -19,7 +19,7 @@ const ephemeralPortMin = 32_768;
 
 /** What the looks during one run have shown. All collections only grow. */
 export class SocketWatch {
-  /** A database's Unix socket that has accepted a connection during the run. Linux does not list from which process. */
+  /** A database's Unix socket to which a node has connected. If the client is not known, any new connection counts. */
   usedDatabaseSocket: string | undefined;
   readonly #addresses: readonly NodeAddress[];
   /** The connections of this machine from before the run. Those on Unix sockets are listed by their inodes. */
@@ -65,11 +65,15 @@ export class SocketWatch {
     keepOwn(internetSockets("udp"), this.#udp);
     for (const socket of tcp)
       if (!socket.isListening && !this.#earlier.has(keyOf(socket))) this.#connections.set(keyOf(socket), socket);
-    for (const { inode, path, isConnected } of namedSockets()) {
-      const node = owners.get(inode);
-      if (node !== undefined) this.#named.add(node);
-      else if (isConnected && !this.#earlier.has(inode) && databaseSocket.test(path)) this.usedDatabaseSocket = path;
-    }
+    const named = namedSockets();
+    for (const node of named.flatMap(({ inode }) => owners.get(inode) ?? [])) this.#named.add(node);
+    const accepted = named.filter(
+      ({ inode, path, isConnected }) =>
+        isConnected && !owners.has(inode) && !this.#earlier.has(inode) && databaseSocket.test(path),
+    );
+    if (accepted.length === 0 || this.usedDatabaseSocket !== undefined) return;
+    const peers = unixPeers();
+    this.usedDatabaseSocket = accepted.find(({ inode }) => peers === null || owners.has(peers.get(inode) ?? ""))?.path;
   }
 
   /** The connections of nodes to servers that are neither nodes nor forwarders. */
