@@ -30,7 +30,7 @@ export type Needs = {
   /** What an agent sets up before its node starts. */
   readonly prepared?: "disk" | "clock" | "relay";
 };
-type Means = "devices" | "agent" | null;
+type Means = "devices" | "agent" | "forwarders" | null;
 
 /** `stops`: a board's process ends. `unlinks`: links go down. `erases`: flushed data is lost. `momentary`: it has no end. */
 type Trait = "stops" | "unlinks" | "erases" | "momentary" | "awaits process" | "asks leader";
@@ -100,7 +100,7 @@ const backingLinks: Needs = {
   notForRaft: "Adrift's Raft has no backing service",
   lack: ({ backing }) =>
     hasBackingLinks(backing) ? null : "without --with or --outside, the nodes have no backing service",
-  onBoards: [null, null],
+  onBoards: ["forwarders", "forwarders"],
 };
 const builtInBacking: Needs = {
   ...backingLinks,

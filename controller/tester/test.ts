@@ -31,6 +31,7 @@ import {
 import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
+import type { StartRealService } from "./run/real-service.ts";
 import type { RecordedRun } from "./run/result.ts";
 import type { SeriesWatcher } from "./seeds/dispatch.ts";
 import { comparison, isErratic, runAside, runSeed, type SeedParts, shrinkRun } from "./seeds/seed-run.ts";
@@ -152,7 +153,7 @@ async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: Ru
 }
 
 /** Runs a command with real sockets, on the ports of this machine. */
-function runInRealTime(
+async function runInRealTime(
   plan: TestPlan,
   command: ProgramCommand,
   why: OutsideWorld,
@@ -161,7 +162,8 @@ function runInRealTime(
 ): Promise<ReportedRun> {
   const { backing, workload } = plan.settings;
   const settings = { ...plan.settings, isRealTime: true };
-  const services = readOutsideVariables(backing?.outside ?? [], command.environment).map(outsideService);
+  const outside = readOutsideVariables(backing?.outside ?? [], command.environment).map(outsideService);
+  const services = [...outside, ...(await builtInServicesOf(plan))];
   const withProgram = <Result>(peers: Peers, work: (program: NodeProgram) => Promise<Result>): Promise<Result> => {
     const run = (started: ProgramCommand) =>
       work({ kind: "command", command: started, keepsTurns: false, ...peers, services, cause: why });
@@ -175,6 +177,12 @@ function runInRealTime(
     runAll: (peers) => withProgram(peers, (program) => runHere(plan, program, why.message, watcher, tools)),
     runCalm: (peers, seed) => withProgram(peers, (program) => runCalm(program, seed)),
   });
+}
+
+/** Imports lazily, since few tests need real boards. */
+async function builtInServicesOf({ settings }: TestPlan): Promise<readonly StartRealService[]> {
+  const { builtIn = [] } = settings.backing ?? {};
+  return builtIn.length === 0 ? [] : [(await import("./run/board-services.ts")).boardServices(builtIn, true)];
 }
 
 function hasOutside({ settings }: TestPlan): boolean {

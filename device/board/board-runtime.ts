@@ -4,7 +4,7 @@ import type { ProtocolName } from "../gateway/protocols.ts";
 import type { Keys } from "../mqtt/keys.ts";
 import type { BoardStatus } from "../transport/envelope.ts";
 import { checkAdoption } from "./adoption.ts";
-import { Board } from "./board.ts";
+import { Board, type BoardSettings } from "./board.ts";
 import { BoardClock } from "./board-clock.ts";
 import { type CarrierWatch, watchCarrier } from "./carrier.ts";
 import type { BoardConfiguration } from "./configuration/configuration.ts";
@@ -32,6 +32,7 @@ export type BoardRuntimeSettings = {
   readonly log: Log;
   /** Whether the parent process may simulate faults: see `orders.ts`. */
   readonly acceptsOrders: boolean;
+  readonly onLack?: BoardSettings["onLack"];
   /** Called when the board cannot continue. The process must exit, and be restarted. */
   readonly stopped: (reason: string) => void;
   /** The environment with systemd's variables for notifications; left out: systemd does not supervise this board. */
@@ -103,6 +104,7 @@ export class BoardRuntime {
       flight,
       carrier: () => carrier.state(),
       blink: (forMs) => lights.identify(forMs),
+      onLack: settings.onLack,
       handlers: {
         recorded: (happening) => {
           log.debug({ happening }, "event");

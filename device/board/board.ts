@@ -25,7 +25,7 @@ import { replicaOptionsOf } from "./configuration/replica-options.ts";
 import { createReplica } from "./create-replica.ts";
 import { FreeSpace } from "./disk/free-space.ts";
 import { wrapDisk } from "./disk/wrapped-disk.ts";
-import { Gateways } from "./gateways/gateways.ts";
+import { Gateways, type GatewaysSettings } from "./gateways/gateways.ts";
 import { transferLeadership } from "./leadership-transfer.ts";
 import { Links } from "./links/links.ts";
 import type { OwnBroker } from "./links/own-broker.ts";
@@ -59,6 +59,7 @@ export type BoardSettings = {
   readonly carrier: () => boolean | null;
   /** Blinks the board's LEDs. Returns `false` if it has none that works. */
   readonly blink: (forMs: number) => boolean;
+  readonly onLack?: GatewaysSettings["onLack"];
   readonly handlers: BoardHandlers;
 };
 
@@ -156,6 +157,7 @@ export class Board {
       onInput: () => this.#turn.serveClients(),
       onWake: () => this.#settle(),
       warn: handlers.warn,
+      onLack: settings.onLack,
     });
     const disk = settings.withFaults(settings.disk);
     this.#replica = createReplica({

@@ -75,6 +75,7 @@ async function run(configuration: BoardConfiguration, log: Log, options: Options
     configuration,
     log,
     acceptsOrders: options.orders,
+    ...(options.orders && { onLack: (lack) => report({ type: "lack", lack }) }),
     // A board with a parent process is supervised by the parent, not by systemd.
     ...(process.send === undefined ? { environment: process.env } : {}),
     stopped: (reason) => {
@@ -174,7 +175,6 @@ function shutDownOnSignals(close: () => Promise<void>, log: Log): void {
 
 /** Reports the start to the parent process, exits when the parent closes the channel, and executes its orders. */
 function followParent(runtime: BoardRuntime, acceptsOrders: boolean): void {
-  const report = (message: OrderReport): void => void process.send?.(message);
   process.on("disconnect", () => process.exit(0));
   if (acceptsOrders) {
     // Only the parent, which runs the same software, writes to the channel, so orders need no validation.
@@ -183,6 +183,10 @@ function followParent(runtime: BoardRuntime, acceptsOrders: boolean): void {
     });
   }
   report({ type: "started", brokerPort: runtime.brokerPort });
+}
+
+function report(message: OrderReport): void {
+  process.send?.(message);
 }
 
 function print(stream: "stdout" | "stderr", text: string): void {

@@ -23,4 +23,6 @@ export type OrderReport =
   /** The board has started. `brokerPort` is the port of the broker in its process, if any. */
   | { readonly type: "started"; readonly brokerPort: number | null }
   /** An order was executed. */
-  | { readonly type: "done"; readonly order: Order["type"] };
+  | { readonly type: "done"; readonly order: Order["type"] }
+  /** See `GatewayHost.onLack`. */
+  | { readonly type: "lack"; readonly lack: string };

@@ -14,6 +14,8 @@ export type BoardSettings = Omit<ProcessSettings, "channel"> & {
   readonly name: string;
   /** The path of its `board.yaml`. */
   readonly configuration: string;
+  /** See `GatewayHost.onLack`. */
+  readonly onLack?: ((lack: string) => void) | undefined;
 };
 
 /** Controls the process of one board. */
@@ -30,7 +32,10 @@ export class BoardProcess extends SupervisedProcess {
     super({
       ...settings,
       command: [...settings.command, "--config", settings.configuration, "--orders"],
-      channel: { initialMessages: () => this.#persistentOrders(), onMessage: (report) => this.#onMessage(report) },
+      channel: {
+        initialMessages: () => this.#persistentOrders(),
+        onMessage: (report) => this.#onMessage(report, settings),
+      },
     });
     this.name = settings.name;
     this.configuration = settings.configuration;
@@ -67,7 +72,8 @@ export class BoardProcess extends SupervisedProcess {
     return orders;
   }
 
-  #onMessage({ order }: JsonObject): void {
+  #onMessage({ order, lack }: JsonObject, { onLack }: BoardSettings): void {
+    if (typeof lack === "string") onLack?.(lack);
     const first = this.#waiting.findIndex(({ type }) => type === order);
     for (const { done } of first === -1 ? [] : this.#waiting.splice(first, 1)) done();
   }

@@ -1,6 +1,6 @@
 /** The boards' ports for the protocols of other systems on this machine's loopback, each behind the board's cables. */
 
-import type { Advertised } from "../../../device/board/configuration/enabled-ports.ts";
+import type { Advertised, Listener } from "../../../device/board/configuration/enabled-ports.ts";
 import { type Bench, controllerNode, type NodeName } from "../../../hardware/bench.ts";
 import type { BoardAddress } from "../../base/bench.ts";
 import { portsFrom, reservePort } from "../../base/ports.ts";
@@ -16,6 +16,8 @@ export type ForwardedPortsSettings = {
   readonly usualPorts?: boolean;
   /** Whether clients can run beside boards, as by default. */
   readonly besideBoards?: boolean;
+  /** The further listeners of a board, for clients behind forwarders of their own. */
+  readonly listenersOf?: (protocol: Protocol["name"], board: NodeName) => readonly Listener[];
 };
 
 type Protocol = Pick<ServedProtocol, "name" | "port">;
@@ -35,7 +37,7 @@ export type ForwardedPorts = {
  * clients beside each board. Otherwise their forwarders open when they are needed.
  */
 export async function placePorts(settings: ForwardedPortsSettings, cabling: Cabling): Promise<ForwardedPorts> {
-  const { bench, forwarders, usualPorts = false, besideBoards = true } = settings;
+  const { bench, forwarders, usualPorts = false, besideBoards = true, listenersOf } = settings;
   const boards = bench.boards.map(({ name }) => name);
   /** By protocol, board and the machine of the clients. */
   const ports = new Map<string, number>();
@@ -69,7 +71,7 @@ export async function placePorts(settings: ForwardedPortsSettings, cabling: Cabl
       port: portOf(protocol, board, from),
       addresses: reached,
     }));
-    return { addresses: first?.addresses, listeners };
+    return { addresses: first?.addresses, listeners: [...listeners, ...(listenersOf?.(protocol.name, board) ?? [])] };
   }
 
   for (const protocol of servedProtocols(bench)) {

@@ -19,7 +19,7 @@ import type { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import type { BoardDisks } from "../disks/board-disks.ts";
 import { configurePorts, type ServedProtocol } from "../protocol-ports.ts";
 import { writeConfiguration } from "./board-files.ts";
-import { BoardProcess } from "./board-process.ts";
+import { BoardProcess, type BoardSettings } from "./board-process.ts";
 import { createBrokerProcess, type Endpoint } from "./broker-process.ts";
 import { initCluster } from "./init-cluster.ts";
 import { LogFile } from "./log-file.ts";
@@ -39,6 +39,7 @@ export type MachineSettings = {
   /** The folder of keys for TLS with client certificates; `null` for plain connections on loopback only. */
   readonly keys?: string | null;
   readonly logLevel?: BoardConfiguration["logLevel"];
+  readonly onLack?: BoardSettings["onLack"];
   readonly onEvent: (event: MachineEvent) => void;
 };
 
@@ -107,7 +108,7 @@ const heapLimit = `--max-old-space-size=${Math.floor(totalmem() / 2 ** 21)}`;
  * @throws {BenchFailure} if a board has several brokers, and errors of the data folder
  */
 export async function createProcesses(settings: MachineSettings, layout: HostLayout): Promise<Processes> {
-  const { bench, keys = null, onEvent } = settings;
+  const { bench, keys = null, onEvent, onLack } = settings;
   const { folder, runFolder, cleanup } = layout;
   const programs = await findPrograms();
   rejectSeveralBrokers(bench);
@@ -134,7 +135,7 @@ export async function createProcesses(settings: MachineSettings, layout: HostLay
       join(runFolder, "boards"),
       configurationOf(board, settings, layout, founders),
     );
-    boards.set(board.name, new BoardProcess({ ...processOf("board", board.name), configuration }));
+    boards.set(board.name, new BoardProcess({ ...processOf("board", board.name), configuration, onLack }));
   }
   const brokers = new Map<NodeName, SupervisedProcess>();
   for (const broker of bench.brokers.filter(({ name, node }) => name === node)) {

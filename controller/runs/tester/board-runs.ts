@@ -5,7 +5,7 @@ import type { Bench } from "../../../hardware/model.ts";
 import { initCommand } from "../../base/advice.ts";
 import { BenchFailure, type RealKind } from "../../base/bench.ts";
 import type { TextFile } from "../../base/built-in.ts";
-import { type Shell, UserError } from "../../base/shell.ts";
+import { NoVerdict, type Shell } from "../../base/shell.ts";
 import { localSites } from "../../bench/agents/sites.ts";
 import { refuseBypasses } from "../../bench/bench-driver.ts";
 import { rackAccess } from "../../bench/cluster/access.ts";
@@ -22,11 +22,6 @@ import { faultsOfBench } from "./bench-faults.ts";
 
 /** A bench in real time. */
 export type BoardBench = { readonly kind: RealKind; readonly bench: Bench; readonly benchFile: TextFile };
-
-/** A bench that fails shows nothing about the program, so the exit status must not be that of an invalid one. */
-class NoVerdict extends UserError {
-  override readonly kind = "unknown";
-}
 
 /** The program on the boards of this bench. The boards' own processes keep running: some have brokers, and all report on their cables. */
 export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): Omit<ProgramOnBoards, "folder"> {

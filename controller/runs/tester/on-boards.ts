@@ -51,6 +51,8 @@ export async function planOnBoards(
   const chosen = { kind, benchFile, bench: parseBench(benchFile.text, benchFile.name) };
   const simulated = planOf({ ...onBoards(await pack(given, kind, shell), chosen, shell), folder: given.folder });
   const plan = { ...simulated, settings: { ...simulated.settings, bench: chosen.bench } };
+  if ((plan.settings.backing?.outside.length ?? 0) > 0)
+    throw new UserError(`--outside does not work on a ${kind} bench, whose nodes are confined. Leave out --bench.`);
   const problem = plan.settings.network && networkProblem(kind, chosen.bench, benchFile.name);
   if (problem) throw new UserError(problem);
   checkFaults(plan, chosen);

@@ -16,7 +16,9 @@ import { drawnKinds, Nemesis } from "../plan/faults/nemesis.ts";
 import type { FaultChange, FaultPlan } from "../plan/faults/plan.ts";
 import { RecordedPlan } from "../plan/faults/recorded-plan.ts";
 import type { RunSettings } from "../plan/settings.ts";
+import { isBackingAction } from "../world/backing/links.ts";
 import { AdapterFaults } from "./adapter-faults.ts";
+import type { BoardBacking } from "./board-backing.ts";
 import { FaultLog } from "./fault-log.ts";
 import { directActions, directBench } from "./network.ts";
 import { isNodeAction, type NodeAction } from "./protocol.ts";
@@ -30,6 +32,7 @@ export type BoardFaultParts = Waiting & {
   readonly nodes: readonly RemoteNode[];
   readonly settings: RunSettings;
   readonly recording: Recording;
+  readonly backing: BoardBacking | null;
   /** Called with a sentence when a fault begins or ends. */
   notify(sentence: string): void;
 };
@@ -222,7 +225,9 @@ export class BoardFaults {
   }
 
   async #carryOut(action: BenchAction): Promise<void> {
-    const { nodes, settings } = this.#parts;
+    const { nodes, settings, backing, nowUs } = this.#parts;
+    backing?.follow(action, nowUs);
+    if (isBackingAction(action)) return;
     if (action.kind === "cut" || action.kind === "heal") await this.#switchCable(action);
     else if (action.kind === "setAdapterFault") this.adapters.carryOut(action, this.#beginning?.id ?? null);
     else if ("from" in action && (settings.network !== undefined || !(this.plan instanceof ExperimentPlan))) {

@@ -7,6 +7,7 @@ import { tickMs } from "../../bench/agents/channel.ts";
 import { realTime, waitUntil } from "../../bench/time.ts";
 import { flightEvents } from "../../experiment/analysis/flight-events.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
+import { hasBackingLinks } from "../../experiment/programs/backing.ts";
 import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { findUnready } from "../clients/readiness.ts";
@@ -15,6 +16,7 @@ import { NodeFailure } from "../programs/failures.ts";
 import type { JournalWriter, RunTools } from "../run/execute.ts";
 import { watchMachine } from "../run/machine-watch.ts";
 import type { RecordedRun } from "../run/result.ts";
+import { BoardBacking } from "./board-backing.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { planNodeNetwork } from "./network.ts";
@@ -45,13 +47,19 @@ const readinessCheckUs = 500_000;
 /** Executes a run. An error of the program is part of the result. @throws {UserError} if the boards cannot run the program */
 export async function runOnBoards(settings: RunSettings, boards: Boards, tools: RunTools): Promise<RecordedRun> {
   const { kind, bench, pulledByHand } = boards.bench;
-  const networkOf = settings.network === undefined ? () => null : await planNodeNetwork(kind, bench, settings.network);
+  const { network } = settings;
+  const networkOf = network
+    ? await planNodeNetwork(kind, bench, network, hasBackingLinks(settings.backing))
+    : () => null;
   // Raft's boards only report on cables here. Where those follow every command at once, the servers get their processor time.
-  if (settings.network !== undefined && kind === "netns" && bench.delays === undefined && pulledByHand.length === 0) {
+  if (network !== undefined && kind === "netns" && bench.delays === undefined && pulledByHand.length === 0) {
     await Promise.all(bench.boards.map(({ name }) => boards.bench.carryOut({ kind: "kill", board: name })));
   }
+  const backing = await BoardBacking.start(settings, kind, networkOf(bench.boards[0]?.name ?? ""));
   const zeroUs = realTime.nowUs();
-  const result = await new BoardRun(settings, boards, tools, networkOf).run();
+  const execute = async () => new BoardRun(settings, boards, tools, networkOf, backing).run();
+  const recorded = await execute().finally(() => backing?.close());
+  const result = backing?.complete(recorded) ?? recorded;
   if (kind !== "rack") return result;
   const underVoltages = await underVoltagesSince(zeroUs, boards.bench);
   return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };
@@ -69,6 +77,7 @@ class BoardRun {
   readonly #settings: RunSettings;
   readonly #boards: Boards;
   readonly #tools: RunTools;
+  readonly #backing: BoardBacking | null;
   readonly #cluster: RemoteCluster;
   readonly #records: RecordHandler;
   readonly #recording: Recording;
@@ -100,6 +109,7 @@ class BoardRun {
     boards: Boards,
     tools: RunTools,
     networkOf: (board: string) => NetworkSetup | null,
+    backing: BoardBacking | null,
   ) {
     const { bench, sites, notify } = boards;
     const { nowUs } = this.#waiting;
@@ -107,10 +117,12 @@ class BoardRun {
     this.#settings = settings;
     this.#boards = boards;
     this.#tools = tools;
+    this.#backing = backing;
     this.#cluster = new RemoteCluster(settings, {
       ...this.#waiting,
       ...boards,
       networkOf,
+      backing,
       onRecord: (board, record) => this.#act(() => this.#records.take(board, record)),
       onLoss: (reason) => this.#fail(new BenchFailure(reason)),
     });
@@ -130,7 +142,7 @@ class BoardRun {
         hasResigned: (node) => this.#records.hasResigned(node),
       },
     });
-    this.#faults = new BoardFaults({ ...this.#waiting, bench, nodes, settings, recording, notify });
+    this.#faults = new BoardFaults({ ...this.#waiting, bench, nodes, settings, recording, backing, notify });
     this.#records = new RecordHandler({
       names,
       hasNetwork: settings.network !== undefined,
@@ -235,6 +247,7 @@ class BoardRun {
   async #collect(): Promise<void> {
     this.#phase = "over";
     this.#act(() => this.#clients.giveUp());
+    this.#backing?.noteEnd();
     for (const node of this.#cluster.nodes) node.order({ kind: "leave", keepsFiles: false });
     await this.#faults.reconnect();
     await this.#cluster.awaitLastRecords();
@@ -266,6 +279,7 @@ class BoardRun {
       lagUs: stalls.reduce((most, { lostUs }) => Math.max(most, lostUs), this.#lagUs),
       stalls,
       fingerprint: "",
+      backing: this.#settings.backing,
       ...(this.#settings.network !== undefined && { hasNetwork: true }),
     };
   }

@@ -54,9 +54,11 @@ export async function planNodeNetwork(
   kind: RealKind,
   bench: Bench,
   limits: NetworkLimits,
+  hasBacking = false,
 ): Promise<(board: string) => NetworkSetup> {
   if (kind === "local") {
-    const nodes = await localAddresses(bench.boards.map(({ name }) => name));
+    const addresses = await localAddresses(bench.boards.map(({ name }) => name));
+    const nodes = addresses.map((address) => ({ ...address, ...(hasBacking && { isWatched: true as const }) }));
     return () => ({ ...limits, kind: "loopback", nodes });
   }
   const id = randomInt(1, 2 ** 24);

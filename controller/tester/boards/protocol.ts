@@ -11,6 +11,7 @@ import type { NetworkLimits } from "../../experiment/programs/server-settings.ts
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { BypassWay } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
+import type { ServicePort } from "../run/real-service.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
 export type Shipment = {
@@ -56,7 +57,26 @@ export type AgentSetup = CommonSetup & {
   readonly faults: readonly string[];
   /** `null` if the program has no network. */
   readonly network: NetworkSetup | null;
+  /** `null` if the program has no backing services. */
+  readonly backing: BackingSetup | null;
 };
+
+/** How a node reaches its backing services, whose forwarders are on the controller's loopback. */
+export type BackingSetup = {
+  readonly variables: Readonly<Record<string, string>>;
+  /** For a node with a loopback of its own. */
+  readonly ports: readonly ServicePort[];
+};
+
+/** What one end of a connection to a backing service has done. */
+export type StreamPart = { readonly id: number } & (
+  | { readonly type: "open"; readonly port: number }
+  | { readonly type: "data"; readonly base64: string }
+  | { readonly type: "end" | "reset" }
+);
+
+/** A part as a line of the channel, in either direction. It is not recorded. */
+export type StreamLine = { readonly kind: "stream"; readonly part: StreamPart };
 
 /** The network among the nodes of one run, as one board reaches it. */
 export type NetworkSetup = NetworkLimits & (Tunnels | Loopback);
@@ -124,6 +144,7 @@ export type Order =
   /** From now on, all that the node sends to these nodes is lost. */
   | { readonly kind: "drop"; readonly to: readonly string[] }
   | ({ readonly kind: "stock" } & Stock)
+  | StreamLine
   | { readonly kind: "leave"; readonly keepsFiles: boolean };
 
 /** The requests that the board's own client sends while the controller is out of reach. */

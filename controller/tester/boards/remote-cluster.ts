@@ -12,6 +12,7 @@ import { adapterInitOf } from "../clients/http/adapter-init.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { clientNodesOf, patienceUsOf, type RunSettings } from "../plan/settings.ts";
 import { sitecustomize } from "../programs/python.ts";
+import type { BoardBacking } from "./board-backing.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
 import { RemoteNode, type RemoteParts } from "./remote-node.ts";
 import type { Waiting } from "./waiting.ts";
@@ -21,6 +22,7 @@ export type RemoteClusterParts = Waiting &
   RemoteParts & {
     readonly bench: ExperimentBench;
     readonly program: Shipment;
+    readonly backing: BoardBacking | null;
     networkOf(board: string): NetworkSetup | null;
     /** Called with a sentence that the user must see. */
     warn(sentence: string): void;
@@ -40,7 +42,7 @@ export class RemoteCluster {
 
   constructor(settings: RunSettings, parts: RemoteClusterParts) {
     const { workload, workloadSettings, scheduled } = settings;
-    const { bench, sites, program, networkOf, nowUs, onRecord, onLoss } = parts;
+    const { bench, sites, program, backing, networkOf, nowUs, onRecord, onLoss } = parts;
     this.#parts = parts;
     this.names = bench.bench.boards.map(({ name }) => name);
     const run = randomBytes(6).toString("hex");
@@ -64,6 +66,7 @@ export class RemoteCluster {
           initFields: adapterInitOf(settings, name),
           faults: [...drawnKinds(settings), ...scheduled.map(({ fault }) => fault.kind)],
           network: networkOf(name),
+          backing: backing?.setupOf(name) ?? null,
         },
         { sites, nowUs, onRecord, onLoss },
       );

@@ -2,7 +2,8 @@
 
 import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import { RemoteAgent, type RemoteAgentParts } from "../../bench/agents/remote-agent.ts";
-import type { ActionOrder, AgentGreeting, AgentSetup, BoardRecord, Handover, Order } from "./protocol.ts";
+import type { ActionOrder, AgentGreeting, AgentSetup, BoardRecord, Handover, Order, StreamLine } from "./protocol.ts";
+import { Streams } from "./streams.ts";
 
 /** What the nodes of a run share. */
 export type RemoteParts = Pick<RemoteAgentParts, "sites" | "nowUs" | "onLoss"> & {
@@ -16,6 +17,8 @@ export class RemoteNode {
   readonly name: string;
   readonly #setup: Omit<AgentSetup, "handover">;
   readonly #agent: RemoteAgent;
+  /** The present agent's connections to backing services. */
+  readonly #streams: Streams;
   /** Whether the present agent has reported that it reaches all inboxes. */
   #reachesInboxes = false;
   #handover = noHandover;
@@ -29,8 +32,14 @@ export class RemoteNode {
   constructor(name: string, setup: Omit<AgentSetup, "handover">, { onRecord, ...parts }: RemoteParts) {
     this.name = name;
     this.#setup = setup;
+    const forwarders = setup.backing?.ports.map(({ to }) => to);
+    this.#streams = new Streams((part) => this.order({ kind: "stream", part }), forwarders);
     const onLine = (line: string): void => {
-      const record = parseExact(line) as BoardRecord;
+      const record = parseExact(line) as BoardRecord | StreamLine;
+      if (record.kind === "stream") {
+        this.#streams.receive(record.part);
+        return;
+      }
       if (record.kind === "connection") this.#reachesInboxes = record.isUp;
       if (record.kind === "acted") this.#openActions -= 1;
       if (record.kind === "left") {
@@ -105,6 +114,7 @@ export class RemoteNode {
 
   /** Ends the agent. Returns false if it is cut off. */
   close(): Promise<boolean> {
+    this.#streams.close();
     return this.#agent.close();
   }
 }

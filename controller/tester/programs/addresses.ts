@@ -10,6 +10,8 @@ export type NodeAddress = {
   readonly port: number;
   /** Set if each other node reaches it through a forwarder of its own: the port of that, by the other node's name. */
   readonly forwarders?: Readonly<Record<string, number>>;
+  /** Set if it has no forwarders, but connections from other nodes must stand out from those of clients. */
+  readonly isWatched?: true;
 };
 
 /** The addresses in a network in which each node's name is its host name. */

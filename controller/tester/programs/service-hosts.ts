@@ -46,18 +46,22 @@ export function checkNodeNames({ boards }: Bench, services: readonly BuiltInServ
     throw new UserError(`"${node.name}" is the host name of a backing service. Give the node another name.`);
 }
 
+/** The name and the value of a service's variable. @param servers Each is `host:port`. */
+export function variableOf(service: BuiltInService, servers: readonly string[]): readonly [string, string] {
+  const { variable, listsServers } = serviceFacts[service];
+  return [variable, `${listsServers ? "" : `${service}://`}${servers.join()}`];
+}
+
 /** The variables from which programs, and the preload, learn these addresses. */
 export function serviceVariables(services: readonly BuiltInService[]): Readonly<Record<string, string>> {
   if (services.length === 0) return {};
   const hosts = serviceHostsOf(services);
-  const addressesOf = (service: BuiltInService): string => {
-    const { port, listsServers } = serviceFacts[service];
-    if (!listsServers) return `${service}://${service}:${port}`;
-    const servers = hosts.filter((host) => host.service === service && host.board !== null);
-    return servers.map(({ name }) => `${name}:${port}`).join();
-  };
+  const serversOf = (service: BuiltInService): readonly string[] =>
+    hosts
+      .filter((host) => host.service === service && (host.board !== null || !serviceFacts[service].listsServers))
+      .map(({ name, port }) => `${name}:${port}`);
   return {
-    ...Object.fromEntries(services.map((service) => [serviceFacts[service].variable, addressesOf(service)])),
+    ...Object.fromEntries(services.map((service) => variableOf(service, serversOf(service)))),
     ADRIFT_SERVICES: JSON.stringify(hosts),
   };
 }

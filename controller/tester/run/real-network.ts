@@ -10,7 +10,7 @@ import { likelyDatabasePorts } from "../programs/outside/variables.ts";
 import { type Conditions, Forwarders } from "../world/forwarders/forwarders.ts";
 import { PeerPaths } from "../world/forwarders/peer-paths.ts";
 import { SocketWatch } from "../world/forwarders/socket-watch.ts";
-import type { RealService, StartRealService } from "./real-service.ts";
+import type { RealService, ServicePort, StartRealService } from "./real-service.ts";
 import type { RecordedRun } from "./result.ts";
 
 /** What a program has in real time. */
@@ -64,7 +64,7 @@ export class RealNetwork {
   async #open(): Promise<void> {
     await this.#peers.open(this.#forwarders);
     for (const start of this.#setup.services ?? [])
-      this.#services.push(await start(this.#settings, (node, upstream) => this.#forwarders.toService(node, upstream)));
+      this.#services.push(await start(this.#settings, (...path) => this.#forwarders.toService(...path)));
     const look = () => this.#watch.look(Array.from(this.#alive, ([node, pids]) => [node, pids()]));
     if (this.#settings.isRealTime) this.#looks = setInterval(look, lookEveryMs);
   }
@@ -72,6 +72,17 @@ export class RealNetwork {
   /** The addresses of the services, for one node. */
   variablesOf(node: string): Readonly<Record<string, string>> {
     return Object.fromEntries(this.#services.flatMap((service) => Object.entries(service.variablesOf(node))));
+  }
+
+  /** See `RealService.portsOf`. */
+  portsOf(node: string): readonly ServicePort[] {
+    return this.#services.flatMap((service) => service.portsOf?.(node) ?? []);
+  }
+
+  /** The ways between nodes whose addresses have no forwarders; `null` if no socket of a node was seen. */
+  get socketsBetweenNodes(): readonly Bypass[] | null {
+    if (!this.#watch.hasSeenSockets) return null;
+    return this.#watch.bypassesBetweenNodes(false).map(({ node }) => ({ node, way: "sockets" }));
   }
 
   noteStart(node: string, pids: () => readonly number[]): void {
@@ -148,7 +159,8 @@ export class RealNetwork {
 
   /** With the one for which the program has left virtual time, since a look can miss a short connection. */
   #otherServers({ nodes: [node = ""] }: RecordedRun): readonly Bypass[] {
-    const seen = this.#watch.otherServers(this.#forwarders.ports);
+    const ofServices = this.portsOf(node).map(({ port }) => port);
+    const seen = this.#watch.otherServers([...this.#forwarders.ports, ...ofServices]);
     const { host, port } = this.#setup.cause?.destination ?? {};
     if (host === undefined || (port !== undefined && isLoopback(host) && this.#watch.isServed(port))) return seen;
     return [...seen, { node, way: "other server", address: port === undefined ? host : addressText({ host, port }) }];

@@ -5,16 +5,24 @@ import type { RunSettings } from "../plan/settings.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
 import type { RecordedRun } from "./result.ts";
 
-/** Opens a forwarder for one node, and returns its port on 127.0.0.1. `upstream` is asked for each connection; `null` resets it. */
-export type Forward = (node: string, upstream: () => Upstream | null) => Promise<number>;
+/**
+ * Opens a forwarder for one node, and returns its port on 127.0.0.1. `upstream` is asked for each connection; `null` resets it.
+ * `failsOver`: whether a failover affects that server.
+ */
+export type Forward = (node: string, upstream: () => Upstream | null, failsOver?: boolean) => Promise<number>;
 
 /** Starts a service for one run, before its nodes. */
 export type StartRealService = (settings: RunSettings, forward: Forward) => Promise<RealService>;
+
+/** A `port` that must lead `to` that of a forwarder. */
+export type ServicePort = { readonly port: number; readonly to: number };
 
 /** A service during one run. */
 export type RealService = {
   /** What a node gets in addition to its environment, or in place of it. */
   variablesOf(node: string): Readonly<Record<string, string>>;
+  /** The ports that a node needs if it has a loopback of its own. */
+  portsOf?(node: string): readonly ServicePort[];
   /** Called after each action of a fault. */
   followFaults?(links: BackingLinks): void;
   /** Called when the nodes are killed and the forwarders closed. Returns why the run can have no verdict, or `null`. */

@@ -53,6 +53,8 @@ export type RecordedRun = {
   readonly bypasses?: readonly Bypass[];
   /** Set in real time if the nodes have sockets. A fault of the network then counts only if it has touched traffic. */
   readonly touches?: readonly Touch[];
+  /** Set if no traffic between the nodes can get around a fault. Only faults of backing services then need a touch. */
+  readonly isConfined?: true;
   /** The kinds of faults that have reached the program in earlier runs of its test. */
   readonly reachedBefore?: readonly string[];
   /** Set if the nodes use each other's ports, and had forwarders for that. `advertiser` has sent a peer an address. */

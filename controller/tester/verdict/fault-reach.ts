@@ -8,12 +8,16 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count } from "../../base/words.ts";
+import { meansOnBoards } from "../../experiment/fault-kinds.ts";
 import type { IdleFault, NodeFault, Touch } from "../plan/faults/kinds.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { FaultEffects, RecordedRun } from "../run/result.ts";
 import { isOfSocket } from "./socket-traffic.ts";
 
-type Recorded = Pick<RecordedRun, "faults" | "bypasses" | "events" | "nodes" | "touches" | "reachedBefore">;
+type Recorded = Pick<
+  RecordedRun,
+  "faults" | "bypasses" | "events" | "nodes" | "touches" | "isConfined" | "reachedBefore"
+>;
 
 const partitions: readonly string[] = ["cut", "flap", "split", "isolate", "disconnect"];
 const ofMessages: readonly string[] = ["partition", "one-way", "noise", "lie"];
@@ -23,6 +27,7 @@ const touchOfKind: Readonly<Record<string, Touch["by"]>> = {
   "one-way": "cut",
   noise: "noise",
   reset: "reset",
+  failover: "failover",
 };
 const withNetwork = "add --bench netns --network (docs/guide/real-servers.md)";
 const onLoopDisks = "To cut the power of a real file system, add --bench local, as root on Linux";
@@ -108,7 +113,7 @@ export function unreachedKinds(result: Recorded): readonly IdleFault[] {
     const ofKind = result.faults.filter((fault) => nemesisKind(fault.kind) === kind);
     return result.reachedBefore?.includes(kind) === true || ofKind.some(trafficTest(result))
       ? []
-      : { kind, why: result.touches === undefined ? noServiceTraffic : noTraffic };
+      : { kind, why: result.touches === undefined || result.isConfined ? noServiceTraffic : noTraffic };
   });
 }
 
@@ -128,6 +133,7 @@ function trafficTest(result: Recorded): (fault: NodeFault) => boolean {
   }));
   const touches = [...result.touches, ...ofFlights];
   return ({ kind, fromUs, toUs }) => {
+    if (result.isConfined === true && meansOnBoards(kind, true) !== "forwarders") return true;
     const wanted = touchOfKind[nemesisKind(kind)];
     return wanted === undefined || touches.some(({ by, atUs }) => by === wanted && fromUs <= atUs && atUs <= toUs);
   };
@@ -156,7 +162,7 @@ export function faultEffects(
   // The end of the run kills each node once more, but does not start it again.
   const restarts = Math.max(0, events("starts").length - result.nodes.length);
   const touched = (wanted: Touch["by"]): number => result.touches?.filter(({ by }) => by === wanted).length ?? 0;
-  const seesMessages = result.hasNetwork !== true;
+  const seesMessages = result.hasNetwork !== true || (result.touches !== undefined && result.isConfined !== true);
   const lies = flights.filter(({ meant, lost }) => meant !== undefined || lost === "silent sender");
   const unflushed = result.diskStops?.reduce((sum, stop) => sum + stop.unflushed, 0);
   return {

@@ -46,6 +46,7 @@ export type GatewaysSettings = {
   /** Called when a gateway has something to do because time has passed, or its HTTP work has ended. Must call `settle` soon. */
   readonly onWake: () => void;
   readonly warn: GatewayHost["warn"];
+  readonly onLack?: GatewayHost["onLack"] | undefined;
 };
 
 type OpenGateway = DrivenGateway & {
@@ -141,7 +142,8 @@ export class Gateways {
   }
 
   #create(enabled: EnabledPort): OpenGateway {
-    const { configuration, keys, logFolder, nowUs, replica, links, onInput, onWake, withFaults } = this.#settings;
+    const { configuration, keys, logFolder, nowUs, replica, links, onInput, onWake, onLack, withFaults } =
+      this.#settings;
     const { protocol, settings } = enabled;
     const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
     const createSecret = (): string => randomBytes(16).toString("hex");
@@ -172,6 +174,7 @@ export class Gateways {
       figures: () => measureBoard(replica(), nowUs(), logFolder),
       startThread: this.#threads.start,
       warn,
+      ...(onLack && { onLack }),
       disk: this.#settings.settling(() => storage.disk),
       diskId: (inherit) => storage.id(inherit),
       setAside: storage.setAside,

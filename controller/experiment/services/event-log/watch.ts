@@ -16,12 +16,17 @@ import { SeenReplicas } from "./seen-replicas.ts";
 
 const describing = { op: "describe" };
 
+/** The topics and the registered boards now. */
+export async function findTopics(ask: Ask): Promise<TopicsView> {
+  return topicsIn(await ask("topics", describing), "");
+}
+
 /** By topic: the board that `select` picks from its partition 0 now. */
 export async function findReplicas(
   ask: Ask,
   select: (partition: Partition) => BoardNumber | null | undefined,
 ): Promise<ReadonlyMap<string, string>> {
-  const view = topicsIn(await ask("topics", describing), "");
+  const view = await findTopics(ask);
   const boards = new Map<string, string>();
   for (const { name, partitions } of view.topics()) {
     const board = partitions[0] && view.board(select(partitions[0]) ?? 0);

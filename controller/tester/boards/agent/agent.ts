@@ -1,5 +1,6 @@
 /** Connects a learner's node to the other boards and to the controller, and records all that it does. */
 
+import { messageOf } from "../../../../device/errors.ts";
 import { parseExact, stringifyExact } from "../../../../device/node/exact-json.ts";
 import type { Message } from "../../../../device/node/message.ts";
 import type { RunningAgent } from "../../../bench/agents/agent-process.ts";
@@ -7,10 +8,20 @@ import type { BoundedClock } from "../../../bench/agents/bounded-clock.ts";
 import { ControllerLink } from "../../../bench/agents/controller-link.ts";
 import { contactMsMax, parsePayload } from "../../../bench/agents/payloads.ts";
 import { awaitReadiness, type ReadinessParts } from "../../clients/readiness.ts";
-import { type AgentSetup, boardClient, boardOf, type Happening, type Order, type PeerPayload } from "../protocol.ts";
+import {
+  type AgentSetup,
+  boardClient,
+  boardOf,
+  type Happening,
+  type Order,
+  type PeerPayload,
+  type StreamLine,
+} from "../protocol.ts";
+import { Streams } from "../streams.ts";
 import { NodeFaults } from "./node-faults.ts";
 import { OwnClients, setupProblem } from "./own-clients.ts";
 import { RunningNode } from "./running-node.ts";
+import { openServicePorts } from "./service-ports.ts";
 import type { Workspace } from "./workspace.ts";
 
 /** The board of an agent, and its ways out. Both may lose payloads. */
@@ -40,6 +51,9 @@ export class Agent implements RunningAgent {
   readonly #node: RunningNode;
   readonly #faults: NodeFaults;
   readonly #clients: OwnClients;
+  readonly #streams = new Streams((part) =>
+    this.link.channel.write(JSON.stringify({ kind: "stream", part } satisfies StreamLine)),
+  );
   /** The messages that wait for the node's first start, or until it is ready after a start; `null` otherwise. */
   #held: (() => void)[] | null = [];
   readonly #counts: { clients: number; messages: number };
@@ -79,6 +93,7 @@ export class Agent implements RunningAgent {
       },
       send: (request) => this.#request(request),
     });
+    this.#faults.queue(() => this.#openServicePorts());
   }
 
   tick(): void {
@@ -105,6 +120,19 @@ export class Agent implements RunningAgent {
   end(): boolean {
     this.#kill();
     return this.#leaving?.keepsFiles === true;
+  }
+
+  /** A node that shares the controller's loopback reaches the forwarders by itself. */
+  async #openServicePorts(): Promise<void> {
+    const { backing } = this.#setup;
+    const { board, workspace } = this.#parts;
+    if (backing === null || workspace.namespace === null || workspace.unconfined !== null) return;
+    await openServicePorts(workspace.namespace, backing.ports, (socket, to) => this.#streams.open(socket, to)).catch(
+      (error: unknown) => {
+        const reason = `${board} cannot open the ports of the backing services: ${messageOf(error)}`;
+        this.record({ kind: "overrun", reason });
+      },
+    );
   }
 
   #start(seed: string): void {
@@ -148,6 +176,9 @@ export class Agent implements RunningAgent {
         return;
       case "stock":
         this.#clients.stock = order;
+        return;
+      case "stream":
+        this.#streams.receive(order.part);
         return;
       case "leave":
         this.#faults.queue(() => this.#leave(order.keepsFiles));

@@ -28,6 +28,7 @@ import type { AgentSetup, NetworkSetup } from "../protocol.ts";
 import { mirrorMachine, shareFolders, sharingWords } from "./mirror.ts";
 import { ipAddressesIn, serverAddressesIn } from "./node-addresses.ts";
 import type { Overlay } from "./overlay.ts";
+import { createLoopbackNamespace } from "./service-ports.ts";
 import { WallClock } from "./wall-clock.ts";
 
 /** What a confined program may use, with all processes that it starts. */
@@ -88,6 +89,8 @@ export class Workspace {
   readonly unconfined: string | null;
   /** `null` unless the program has a network of its own. */
   readonly overlay: Overlay | null;
+  /** The network namespace of the confined program, for `nsenter`; `null` if it has none that outlasts a start. */
+  readonly namespace: string | null = null;
   /** The file system of the program's files, or why they are in a plain folder. */
   readonly disk: LoopDisk | string;
   /** `null` unless the run has faults of clocks. */
@@ -117,6 +120,8 @@ export class Workspace {
       if (!setup.handover.hasFiles) this.unpack();
       return;
     }
+    const needsLoopback = setup.network === null && setup.backing !== null;
+    this.namespace = overlay?.path ?? (needsLoopback ? createLoopbackNamespace() : null);
     const unmirrored = orReason(() => mirrorMachine(space, root)) ?? null;
     const sizeMib = setup.handover.hasFiles ? null : this.#limits.filesMib + diskSpareMib;
     const openDisk = (): LoopDisk => new LoopDisk(space, join(folder, "card"), sizeMib);
@@ -181,9 +186,10 @@ export class Workspace {
   }
 
   #variablesIn(home: string): NodeJS.ProcessEnv {
-    if (this.#setup.program.adapter === undefined) return { ADRIFT_DATA: join(home, "files") };
+    const { program, backing } = this.#setup;
+    if (program.adapter === undefined) return { ...backing?.variables, ADRIFT_DATA: join(home, "files") };
     // `npm start` would ask its registry for updates, on each node.
-    return { ADRIFT_DATA: join(home, "data"), npm_config_update_notifier: "false" };
+    return { ...backing?.variables, ADRIFT_DATA: join(home, "data"), npm_config_update_notifier: "false" };
   }
 
   /** Writes the program's files, and removes all others. */
@@ -314,8 +320,8 @@ export class Workspace {
     const { threads, filesMib } = this.#limits;
     const { prefix, root, home } = this.#mounts;
     const values = [root, home, process.execPath, userId, program.folder, threads, filesMib << 20].map(String);
-    const withoutOverlay = network?.kind === "loopback" ? ["unshare"] : ["unshare", "--net"];
-    const unshare = this.overlay === null ? withoutOverlay : [`--net=${this.overlay.path}`, "unshare"];
+    const withoutNamespace = network?.kind === "loopback" ? ["unshare"] : ["unshare", "--net"];
+    const unshare = this.namespace === null ? withoutNamespace : [`--net=${this.namespace}`, "unshare"];
     // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
     const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
     return {

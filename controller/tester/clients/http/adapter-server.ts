@@ -23,7 +23,7 @@ export async function startServer(
   if (own === undefined) throw new Error(`The adapter has no address for ${node}.`);
   const { port } = own;
   const hosts = [...new Set([...loopbackHosts, own.host])];
-  const source = own.forwarders === undefined ? undefined : ownSource;
+  const source = own.forwarders !== undefined || own.isWatched ? ownSource : undefined;
   // After a crash, the previous server may still be dying, and must not pass for the new one.
   while ((await listeningHost(port, hosts, source)) !== null) await sleep(pollMs);
 

@@ -44,7 +44,7 @@ export type NodeFault = {
 };
 
 /** A moment at which a fault has held back, delayed or replaced real traffic. */
-export type Touch = { readonly by: "cut" | "noise" | "reset"; readonly atUs: number };
+export type Touch = { readonly by: "cut" | "noise" | "reset" | "failover"; readonly atUs: number };
 
 /** A fault that affected nothing. `why` ends a sentence; `line` is that of an experiment's file. */
 export type IdleFault = { readonly kind: string; readonly why: string; readonly line?: number | undefined };

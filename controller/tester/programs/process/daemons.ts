@@ -9,8 +9,12 @@ export const markVariable = "ADRIFT_START";
 
 /** A process with its descendants, and all with this mark, since a daemon gets another parent. */
 export function processesOf(pid: number | undefined, mark: string): readonly number[] {
-  const hasMark = (name: string): boolean =>
-    /^\d+$/.test(name) &&
-    orElse(() => readFileSync(`/proc/${name}/environ`).includes(`${markVariable}=${mark}\0`), false);
-  return [...new Set([...(pid === undefined ? [] : familyOf(pid)), ...namesIn("/proc").filter(hasMark).map(Number)])];
+  return [...new Set([...(pid === undefined ? [] : familyOf(pid)), ...processesWith(`${markVariable}=${mark}`)])];
+}
+
+/** The processes that were started with this `NAME=value` in their environment. */
+export function processesWith(variable: string): readonly number[] {
+  const hasVariable = (name: string): boolean =>
+    /^\d+$/.test(name) && orElse(() => readFileSync(`/proc/${name}/environ`).includes(`${variable}\0`), false);
+  return namesIn("/proc").filter(hasVariable).map(Number);
 }

@@ -8,6 +8,11 @@ export type LinkDirection = "incoming" | "outgoing";
 /** The actions that concern backing services. */
 export type BackingAction = Extract<BenchAction, { readonly kind: "setBackingLoss" | "setResets" | "setFailover" }>;
 
+/** Whether an action concerns backing services. */
+export function isBackingAction(action: BenchAction): action is BackingAction {
+  return action.kind === "setBackingLoss" || action.kind === "setResets" || action.kind === "setFailover";
+}
+
 /** The share of replies that a `reset` replaces. With more, a client would hardly get through its handshake. */
 export const resetChance = [1, 4] as const;
 

@@ -22,6 +22,8 @@ export type Path = {
   upstream(): Upstream | null;
   directions(conditions: Conditions): Directions;
   isResetting?(conditions: Conditions): boolean;
+  /** Whether a failover affects its server. */
+  readonly failsOver?: boolean;
 };
 
 const calm: Conditions = { backingLinks: new BackingLinks(), noise: null, reaches: () => true };
@@ -37,6 +39,8 @@ export class Forwarders {
   readonly #paths = new Map<Forwarder, Path>();
   readonly #latency: RunSettings["latency"];
   readonly #random: Random;
+  /** Whether the present failover has affected a connection. Reset at its end. */
+  #hasFailoverHit = false;
   #conditions = calm;
   #nowUs: () => number = () => 0;
 
@@ -50,9 +54,10 @@ export class Forwarders {
   }
 
   /** Opens a forwarder from a node to a backing service, and returns its port. */
-  async toService(node: string, upstream: Path["upstream"]): Promise<number> {
+  async toService(node: string, upstream: Path["upstream"], failsOver = false): Promise<number> {
     const { port } = await this.open(0, {
       upstream,
+      failsOver,
       directions: ({ backingLinks: links }) => ({
         toServer: !links.loses(node, "outgoing"),
         toClient: !links.loses(node, "incoming"),
@@ -68,6 +73,7 @@ export class Forwarders {
       const { toServer, toClient } = path.directions(this.#conditions);
       this.isUsed = true;
       if (!toServer || !toClient) this.#touch("cut");
+      if (path.failsOver === true && this.#conditions.backingLinks.isFailingOver) this.#hasFailoverHit = true;
     };
     const fateOf = (from: EndName) => this.#fateOfBytes(path, from);
     const forwarder = await Forwarder.along({ upstream: path.upstream, fateOf, onConnection }, port);
@@ -80,6 +86,7 @@ export class Forwarders {
     this.#conditions = conditions;
     this.#nowUs = nowUs;
     for (const [forwarder, path] of this.#paths) forwarder.setDirections(path.directions(conditions));
+    this.#followFailover(conditions.backingLinks);
   }
 
   /** The delay in ms of each copy of a datagram between two nodes that arrives. */
@@ -99,6 +106,13 @@ export class Forwarders {
   /** Resets all connections, and frees the ports. */
   async close(): Promise<void> {
     await Promise.all(Array.from(this.#paths.keys(), (forwarder) => forwarder.close()));
+  }
+
+  /** The touch is at the end, since a run on boards dates the start of a fault after its actions. */
+  #followFailover({ isFailingOver }: BackingLinks): void {
+    if (!isFailingOver && this.#hasFailoverHit) this.#touch("failover");
+    const isConnected = () => [...this.#paths].some(([{ connections }, { failsOver }]) => failsOver && connections > 0);
+    this.#hasFailoverHit = isFailingOver && (this.#hasFailoverHit || isConnected());
   }
 
   /** TCP turns a loss into a delay, and drops duplicates. */

@@ -12,12 +12,12 @@ import type { ServicePart, ServiceWorld } from "../../../../../sim/services/serv
 import { tcp } from "../../../../../sim/services/tcp.ts";
 import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
 import { serviceBoardCount, serviceHostsOf } from "../../../programs/service-hosts.ts";
+import { boardTiming } from "../board-settings.ts";
 import type { Offer } from "./offer.ts";
 
 const bench = parseBench(`boards: ${serviceBoardCount}`, "bench.yaml");
 
-/** Rare heartbeats keep an idle cluster cheap. */
-const timers = raftTimersOf({ heartbeatMs: 200, electionMinMs: 500, electionMaxMs: 800 });
+const timers = raftTimersOf(boardTiming);
 
 /** All durations are fixed, so a request that shrinking removes shifts no other. */
 const settings = {

@@ -1,0 +1,60 @@
+/** The built-in backing services of a run in real time: real boards, and each node's addresses of them. */
+
+import { BenchFailure } from "../../base/bench.ts";
+import { NoVerdict } from "../../base/shell.ts";
+import { type AtEnd, startCleanly } from "../../bench/start-cleanly.ts";
+import type { BuiltInService } from "../../experiment/programs/backing.ts";
+import { SocketOwners } from "../programs/process/socket-owners.ts";
+import { ServiceBoards } from "../world/backing/real-boards/service-boards.ts";
+import { ServiceRoutes } from "../world/backing/real-boards/service-routes.ts";
+import { UsualPort } from "../world/backing/real-boards/usual-port.ts";
+import type { StartRealService } from "./real-service.ts";
+
+/**
+ * Starts empty services for each run, or throws `NoVerdict`.
+ *
+ * @param sharesLoopback Whether the nodes' `localhost` may be that of this process.
+ */
+export function boardServices(services: readonly BuiltInService[], sharesLoopback: boolean): StartRealService {
+  return async ({ bench }, forward) => {
+    const nodes = bench.boards.map(({ name }) => name);
+    const routes = await ServiceRoutes.open(nodes, services, (node, upstream) => forward(node, upstream, true));
+    const { boards, usualPorts, close } = await startCleanly(async (atEnd) => {
+      const boards = await ServiceBoards.start(services, routes.listenersOf, atEnd);
+      routes.leadTo(boards);
+      return { boards, usualPorts: sharesLoopback ? await openUsualPorts(nodes, services, routes, atEnd) : [] };
+    }).catch((error: unknown) => {
+      if (!(error instanceof BenchFailure)) throw error;
+      throw new NoVerdict(`The services of --with did not start. ${error.message}`, { cause: error });
+    });
+    return {
+      variablesOf: (node) => routes.variablesOf(node),
+      portsOf: (node) => routes.portsOf(node),
+      followFaults: ({ isFailingOver }) => boards.setFailover(isFailingOver),
+      async stop() {
+        const ofBoards = await boards.findDoubt().finally(close);
+        return usualPorts.find(({ doubt }) => doubt !== null)?.doubt ?? ofBoards;
+      },
+    };
+  };
+}
+
+/** A `NAME=value` that identifies the processes of a node, since its variables name its own forwarders. */
+export function markOf(variables: Readonly<Record<string, string>>): string {
+  return Object.entries(variables)[0]?.join("=") ?? "";
+}
+
+async function openUsualPorts(
+  nodes: readonly string[],
+  services: readonly BuiltInService[],
+  routes: ServiceRoutes,
+  atEnd: AtEnd,
+): Promise<readonly UsualPort[]> {
+  const owners = new SocketOwners(new Map(nodes.map((node) => [node, markOf(routes.variablesOf(node))])));
+  const ports = services.map((service) => new UsualPort(service, routes, owners));
+  for (const port of ports) {
+    atEnd(() => port.close());
+    await port.open();
+  }
+  return ports;
+}

@@ -1,0 +1,192 @@
+/** The three board processes that provide the built-in backing services of one run in real time. */
+
+import { connect } from "node:net";
+import { messageOf } from "../../../../../device/errors.ts";
+import type { ProtocolSettings } from "../../../../../device/gateway/gateway.ts";
+import { controllerNode, parseBench } from "../../../../../hardware/bench.ts";
+import { BenchFailure, type Death } from "../../../../base/bench.ts";
+import { inTime } from "../../../../base/in-time.ts";
+import { patient, slowAdvice } from "../../../../base/patience.ts";
+import { createAgreement } from "../../../../bench/cluster/agreement.ts";
+import type { ClusterObserver } from "../../../../bench/cluster/observer.ts";
+import { type LocalBench, type LocalBenchSettings, startLocalBench } from "../../../../bench/local/local-bench.ts";
+import { noteDeath } from "../../../../bench/local/machines.ts";
+import { withProtocols } from "../../../../bench/protocol-ports.ts";
+import { connectCluster } from "../../../../bench/real-bench.ts";
+import type { AtEnd } from "../../../../bench/start-cleanly.ts";
+import { realTime, waitUntil } from "../../../../bench/time.ts";
+import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
+import { findCandidates } from "../../../../experiment/services/cache/watch.ts";
+import { findTopics } from "../../../../experiment/services/event-log/watch.ts";
+import { type Ask, askBoards, QueryFailure } from "../../../../experiment/services/poller.ts";
+import { serviceBoardCount, serviceFacts } from "../../../programs/service-hosts.ts";
+import { boardTiming, firstRequests, redisSettings } from "../board-settings.ts";
+import { lackSentence } from "../lacks.ts";
+
+/** In the order of `ServiceHost.board`. */
+export const serviceBoardNames = Array.from({ length: serviceBoardCount }, (_, index) => `pi-${index + 1}`);
+
+/** Each board has its own broker, so the cluster needs no fourth process. */
+const benchText = JSON.stringify({
+  boards: serviceBoardCount,
+  timing: boardTiming,
+  brokers: serviceBoardNames.map((board) => ({ name: `inbox-${board}`, board })),
+});
+
+/** The time limit for an election, or for the start of a service. A busy machine may need most of it. */
+const readyWithinUs = 30_000_000;
+/** During an election no query is answered, and a failover must not wait for it. */
+const queryMsMax = 200;
+
+/** A service that waits for its first client gets this request, and has started when all boards have joined it. */
+type Start = { readonly request: Uint8Array; findJoined(ask: Ask): Promise<readonly unknown[]> };
+
+const setups: {
+  readonly [Service in BuiltInService]: { readonly settings: ProtocolSettings; readonly start?: Start };
+} = {
+  redis: { settings: redisSettings, start: { request: firstRequests.redis, findJoined: findCandidates } },
+  zookeeper: { settings: {} },
+  kafka: {
+    settings: {},
+    start: { request: firstRequests.kafka, findJoined: async (ask) => (await findTopics(ask)).boards },
+  },
+};
+
+type Parts = {
+  readonly local: LocalBench;
+  readonly cluster: ClusterObserver;
+  readonly deaths: readonly Death[];
+  readonly lacks: ReadonlySet<string>;
+};
+
+/** The boards of one run. */
+export class ServiceBoards {
+  readonly #parts: Parts;
+  /** By service and board. */
+  readonly #ports = new Map<string, number>();
+  /** The board that the present failover kills; `null` between failovers. */
+  #victim: Promise<string> | null = null;
+  /** One for each failover that has ended. It resolves with an error's message, or with `null` when its board runs again. */
+  readonly #restarts: Promise<string | null>[] = [];
+  /** Raft's term when the services were ready. */
+  #firstTerm: number | undefined;
+
+  /** Starts empty boards, and waits until all services are ready. @throws {BenchFailure} if that fails */
+  static async start(
+    services: readonly BuiltInService[],
+    listenersOf: NonNullable<LocalBenchSettings["listenersOf"]>,
+    atEnd: AtEnd,
+  ): Promise<ServiceBoards> {
+    const protocols = Object.fromEntries(services.map((service) => [service, setups[service].settings]));
+    const bench = withProtocols(parseBench(benchText, "services.yaml"), protocols);
+    const deaths: Death[] = [];
+    const lacks = new Set<string>();
+    const local = await startLocalBench({
+      bench,
+      folder: null,
+      forwarders: false,
+      listenersOf,
+      onLack: (lack) => lacks.add(lack),
+      onEvent: (event) => event.kind === "process" && noteDeath(deaths, event.name, event.change),
+    });
+    atEnd(local.close);
+    const cluster = await connectCluster(bench, { brokers: local.brokers, keys: null, keepsRecords: false }, atEnd);
+    const boards = new ServiceBoards({ local, cluster, deaths, lacks });
+    atEnd(() => boards.#endFailovers());
+    await boards.#awaitLeader();
+    for (const service of services) await boards.#startService(service);
+    boards.#firstTerm = cluster.boards.leader?.term;
+    return boards;
+  }
+
+  private constructor(parts: Parts) {
+    this.#parts = parts;
+  }
+
+  /** Raft's leader or, while that is down, another board that runs. Each board serves all requests. */
+  get anyBoard(): string {
+    const { running } = this.#parts.local.machines;
+    const leader = this.#parts.cluster.boards.leader?.board;
+    return running.find((board) => board === leader) ?? running[0] ?? leader ?? "";
+  }
+
+  /** The port at which a board advertises the boards' own addresses. */
+  portOf(service: BuiltInService, board: string): number {
+    return this.#ports.get(`${service} ${board}`) ?? 0;
+  }
+
+  /** Kills the board that leads, or starts it again. */
+  setFailover(isOn: boolean): void {
+    if (isOn) this.#victim ??= this.#killLeader();
+    if (isOn || this.#victim === null) return;
+    const restart = this.#victim.then((board) => this.#parts.local.machines.start(board));
+    this.#restarts.push(restart.then(() => null, messageOf));
+    this.#victim = null;
+  }
+
+  /** After a run: why it can have no verdict; `null` if the services have behaved as their originals do. */
+  async findDoubt(): Promise<string | null> {
+    const failure = await this.#findFailure();
+    if (failure !== null)
+      return `The services of --with have failed, which shows nothing about your program. ${failure}`;
+    const { lacks } = this.#parts;
+    return lacks.size === 0 ? null : lackSentence([...lacks]);
+  }
+
+  async #findFailure(): Promise<string | null> {
+    const { cluster, deaths } = this.#parts;
+    const restarts = await this.#endFailovers();
+    const [death] = deaths;
+    if (death !== undefined) return `The board ${death.name} has died: ${death.reason}.`;
+    const error = restarts.find((each) => each !== null) ?? (await this.#awaitLeader().then(() => null, messageOf));
+    if (error !== null || restarts.length > 0 || cluster.boards.leader?.term === this.#firstTerm) return error;
+    return "Their leader has changed without a fault. Repeat the run when this machine is less busy.";
+  }
+
+  #endFailovers(): Promise<readonly (string | null)[]> {
+    this.setFailover(false);
+    return Promise.all(this.#restarts);
+  }
+
+  /** After a failover, Redis may have another leader than Raft. */
+  async #killLeader(): Promise<string> {
+    const { machines } = this.#parts.local;
+    // Only one board is down at a time.
+    await Promise.all(this.#restarts);
+    const [ofRedis] = (await inTime(this.#query(findCandidates), queryMsMax)) ?? [];
+    const board = machines.running.find((each) => each === ofRedis?.board) ?? this.anyBoard;
+    await machines.kill(board);
+    return board;
+  }
+
+  async #awaitLeader(): Promise<void> {
+    const isAgreed = createAgreement();
+    await awaitBoards("agree on a leader", async () => isAgreed(await this.#parts.cluster.statuses()));
+  }
+
+  /** Sends the first request to Raft's leader, which so becomes the service's leader too. */
+  async #startService(service: BuiltInService): Promise<void> {
+    const addresses = await this.#parts.local.addressesFor({ name: service, ...serviceFacts[service] }, controllerNode);
+    for (const { board, port } of addresses) this.#ports.set(`${service} ${board}`, port);
+    const { start } = setups[service];
+    if (start === undefined) return;
+    const socket = connect({ host: "127.0.0.1", port: this.portOf(service, this.anyBoard) });
+    // The wait below reports a failure.
+    socket.on("error", () => undefined).write(start.request);
+    const haveAllJoined = async () => (await this.#query(start.findJoined))?.length === serviceBoardCount;
+    await awaitBoards(`start ${service}`, haveAllJoined).finally(() => socket.destroy());
+  }
+
+  /** `null` if no leader answers. */
+  #query<Answer>(find: (ask: Ask) => Promise<Answer>): Promise<Answer | null> {
+    return find((machine, query) => askBoards(this.#parts.cluster, machine, query)).catch((error: unknown) =>
+      error instanceof QueryFailure ? null : Promise.reject(error),
+    );
+  }
+}
+
+async function awaitBoards(goal: string, isReached: () => Promise<boolean>): Promise<void> {
+  const withinUs = patient(readyWithinUs);
+  if (await waitUntil(isReached, withinUs, realTime)) return;
+  throw new BenchFailure(`The boards did not ${goal} within ${withinUs / 1_000_000} s. ${slowAdvice()}`);
+}

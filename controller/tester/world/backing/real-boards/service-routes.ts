@@ -1,0 +1,107 @@
+/** The forwarders from each node to the boards of its services. Boards advertise a node's own, so that no client gets around a fault. */
+
+import type { Listener } from "../../../../../device/board/configuration/enabled-ports.ts";
+import { reservePort } from "../../../../base/ports.ts";
+import type { Upstream } from "../../../../bench/local/link.ts";
+import { namesAddresses } from "../../../../bench/protocol-ports.ts";
+import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
+import { serviceFacts, variableOf } from "../../../programs/service-hosts.ts";
+import { type ServiceBoards, serviceBoardNames } from "./service-boards.ts";
+
+/** Opens a forwarder for one node, and returns its port. */
+type Forward = (node: string, upstream: () => Upstream | null) => Promise<number>;
+
+/** The way of one node to one service. */
+type Route = {
+  readonly node: string;
+  readonly service: BuiltInService;
+  /** The port of the forwarder to any board. */
+  readonly anyPort: number;
+  /** The forwarder to each board; that to any board, if the clients of the service know only one address. */
+  readonly addresses: Listener["addresses"];
+  /** The port at which each board advertises these addresses. Empty if the service advertises none. */
+  readonly listeners: ReadonlyMap<string, number>;
+};
+
+const host = "127.0.0.1";
+
+/** The routes of one run. */
+export class ServiceRoutes {
+  readonly #routes: Route[] = [];
+  /** The services to which a connection has come. */
+  readonly #used = new Set<BuiltInService>();
+  /** `null` at first, since the boards need the forwarders' ports for their start. */
+  #boards: ServiceBoards | null = null;
+
+  static async open(
+    nodes: readonly string[],
+    services: readonly BuiltInService[],
+    forward: Forward,
+  ): Promise<ServiceRoutes> {
+    const routes = new ServiceRoutes();
+    for (const node of nodes) for (const service of services) await routes.#add(node, service, forward);
+    return routes;
+  }
+
+  /** The listeners that a board needs for the nodes. */
+  readonly listenersOf = (protocol: string, board: string): readonly Listener[] =>
+    this.#routes.flatMap(({ service, addresses, listeners }) => {
+      const port = listeners.get(board);
+      return service === protocol && port !== undefined ? { port, addresses } : [];
+    });
+
+  leadTo(boards: ServiceBoards): void {
+    this.#boards = boards;
+  }
+
+  variablesOf(node: string): Readonly<Record<string, string>> {
+    const variables = this.#routesOf(node).map(({ service, addresses }) =>
+      variableOf(service, [...new Set(addresses.map(({ port }) => `${host}:${port}`))]),
+    );
+    return Object.fromEntries(variables);
+  }
+
+  /** The usual port of each service, and all that are in the node's variables or that a board advertises to it. */
+  portsOf(node: string): readonly { readonly port: number; readonly to: number }[] {
+    return this.#routesOf(node).flatMap(({ service, anyPort, addresses }) => [
+      { port: serviceFacts[service].port, to: anyPort },
+      ...Array.from(new Set(addresses.map(({ port }) => port)), (port) => ({ port, to: port })),
+    ]);
+  }
+
+  /** Where a connection to any board must go. No fault affects it if its node is not known. */
+  entryOf(service: BuiltInService, node: string | null): Upstream | null {
+    const route = this.#routes.find((each) => each.node === node && each.service === service);
+    return route === undefined ? this.#upstream(service, null, new Map()) : { host, port: route.anyPort };
+  }
+
+  isUsed(service: BuiltInService): boolean {
+    return this.#used.has(service);
+  }
+
+  async #add(node: string, service: BuiltInService, forward: Forward): Promise<void> {
+    const listeners = new Map<string, number>();
+    const forwardTo = (board: string | null) =>
+      forward(node, () => {
+        this.#used.add(service);
+        return this.#upstream(service, board, listeners);
+      });
+    const anyPort = await forwardTo(null);
+    const addresses: Listener["addresses"][number][] = [];
+    for (const board of serviceBoardNames) {
+      if (namesAddresses({ name: service })) listeners.set(board, await reservePort());
+      addresses.push({ board, host, port: serviceFacts[service].listsServers ? await forwardTo(board) : anyPort });
+    }
+    this.#routes.push({ node, service, anyPort, addresses, listeners });
+  }
+
+  #upstream(service: BuiltInService, wanted: string | null, listeners: Route["listeners"]): Upstream | null {
+    if (this.#boards === null) return null;
+    const board = wanted ?? this.#boards.anyBoard;
+    return { host, port: listeners.get(board) ?? this.#boards.portOf(service, board) };
+  }
+
+  #routesOf(node: string): readonly Route[] {
+    return this.#routes.filter((route) => route.node === node);
+  }
+}
