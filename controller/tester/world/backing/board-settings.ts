@@ -2,9 +2,6 @@
 
 import { type CacheSettings, cacheDefaults } from "../../../../device/gateway/redis/settings.ts";
 
-/** Rare heartbeats keep an idle cluster cheap. */
-export const boardTiming = { heartbeatMs: 200, electionMinMs: 500, electionMaxMs: 800 } as const;
-
 /** No acknowledged write is lost, and no key is evicted. */
 export const redisSettings: CacheSettings = {
   ...cacheDefaults,

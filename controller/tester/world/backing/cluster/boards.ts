@@ -12,12 +12,12 @@ import type { ServicePart, ServiceWorld } from "../../../../../sim/services/serv
 import { tcp } from "../../../../../sim/services/tcp.ts";
 import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
 import { serviceBoardCount, serviceHostsOf } from "../../../programs/service-hosts.ts";
-import { boardTiming } from "../board-settings.ts";
 import type { Offer } from "./offer.ts";
 
 const bench = parseBench(`boards: ${serviceBoardCount}`, "bench.yaml");
 
-const timers = raftTimersOf(boardTiming);
+/** Rare heartbeats keep an idle cluster cheap. */
+const timers = raftTimersOf({ heartbeatMs: 500, electionMinMs: 1_100, electionMaxMs: 1_500 });
 
 /** All durations are fixed, so a request that shrinking removes shifts no other. */
 const settings = {
@@ -37,7 +37,7 @@ const epochUs = 1_000 * Date.UTC(2030, 0, 1);
 export class Boards {
   readonly world: World;
   /** The world's time at which the run begins: a whole second, so that the wall clocks can be set before. */
-  readonly beginUs: number = 3_000_000;
+  readonly beginUs: number = 6_000_000;
   readonly #connectors = new Map<BuiltInService, ServiceWorld["connect"]>();
 
   constructor(offers: readonly Offer[], seed: number, onLack: (lack: string) => void) {

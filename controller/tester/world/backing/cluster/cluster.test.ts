@@ -48,6 +48,17 @@ test("after a failover the same address has all confirmed writes, and keys have 
   expect(services.failure).toBeNull();
 });
 
+test("each failover takes seconds, although the sessions of the boards are long", () => {
+  const { services, ask, wait } = startRedis();
+  for (let count = 1; count <= 4; count += 1) {
+    services.setFailover(true);
+    wait(4 * secondUs);
+    expect(ask("INCR a")).toBe(`:${count}`);
+    services.setFailover(false);
+    wait(2 * secondUs);
+  }
+});
+
 test("the random numbers of scripts depend on the seed, and not on earlier runs", () => {
   const draw = (seed: number) => {
     const { ask } = startRedis(seed);

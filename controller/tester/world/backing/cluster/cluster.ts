@@ -75,7 +75,9 @@ export class Cluster implements BackingServices {
       const board = isOn ? leaders.find((leader) => leader?.state === "running") : null;
       this.#crashed = board ?? null;
       if (!board) return;
+      const removals = this.#offers.flatMap((offer) => offer.removalOf?.(board) ?? []);
       world.crash(board.name);
+      for (const removal of removals) world.spareClient.submit(removal, () => undefined);
       for (const onCrash of this.#onCrash) onCrash(board);
     });
   }

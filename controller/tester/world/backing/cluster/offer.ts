@@ -1,5 +1,6 @@
 /** What the simulated cluster needs to know of each service. */
 
+import type { Call } from "../../../../../device/client/client.ts";
 import type { Gateway, StoringHost } from "../../../../../device/gateway/gateway.ts";
 import type { Machine } from "../../../../../device/machine/machine.ts";
 import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
@@ -15,6 +16,8 @@ export type Offer = {
   readonly start?: { readonly request: Uint8Array; hasStarted(board: SimBoard): boolean };
   /** If one board serves all clients: its name, by the state of `board`. */
   leaderSeenBy?(board: SimBoard): string | undefined;
+  /** The call that takes this board out of the service, which would otherwise wait for a timeout after the board's crash. */
+  removalOf?(board: SimBoard): Call | undefined;
 };
 
 /** A replicated machine of a board; `undefined` while the board is down or starting. */

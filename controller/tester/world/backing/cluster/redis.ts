@@ -1,6 +1,7 @@
 /** Redis on the simulated boards. */
 
 import { createHash } from "node:crypto";
+import { treeCommand } from "../../../../../device/client/coordination/tree-call.ts";
 import { candidatesIn } from "../../../../../device/gateway/redis/leader/election.ts";
 import { redis } from "../../../../../device/gateway/redis/protocol.ts";
 import { CacheMachine } from "../../../../../device/machine/cache/index.ts";
@@ -12,6 +13,9 @@ import { firstRequests, redisSettings } from "../board-settings.ts";
 import { BlockingLua } from "./blocking-lua.ts";
 import { machineOf, type Offer } from "./offer.ts";
 
+/** A short session would be most of an idle cluster's work. A failover does not wait for it: see `removalOf`. */
+const settings = { ...redisSettings, sessionMs: 40_000 };
+
 /** The boards trust their clocks, so keys also age during a failover. */
 export async function loadOffer(): Promise<Offer> {
   const lua = new BlockingLua((await findPrograms()).lua);
@@ -21,13 +25,17 @@ export async function loadOffer(): Promise<Offer> {
     machines: [() => new CacheMachine()],
     createGateway(host) {
       const thread = lua.threadFor(host.random.fork("lua"));
-      return redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => thread }, redisSettings);
+      return redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => thread }, settings);
     },
     start: {
       request: firstRequests.redis,
       hasStarted: (board) => candidatesOf(board).length === serviceBoardCount,
     },
     leaderSeenBy: (board) => candidatesOf(board)[0]?.board,
+    removalOf(board) {
+      const candidate = candidatesOf(board).find((each) => each.board === board.name);
+      return candidate && treeCommand([{ op: "delete", path: candidate.path, version: -1 }]);
+    },
   };
 }
 

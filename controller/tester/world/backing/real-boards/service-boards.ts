@@ -20,7 +20,7 @@ import { findCandidates } from "../../../../experiment/services/cache/watch.ts";
 import { findTopics } from "../../../../experiment/services/event-log/watch.ts";
 import { type Ask, askBoards, QueryFailure } from "../../../../experiment/services/poller.ts";
 import { serviceBoardCount, serviceFacts } from "../../../programs/service-hosts.ts";
-import { boardTiming, firstRequests, redisSettings } from "../board-settings.ts";
+import { firstRequests, redisSettings } from "../board-settings.ts";
 import { lackSentence } from "../lacks.ts";
 
 /** In the order of `ServiceHost.board`. */
@@ -29,7 +29,7 @@ export const serviceBoardNames = Array.from({ length: serviceBoardCount }, (_, i
 /** Each board has its own broker, so the cluster needs no fourth process. */
 const benchText = JSON.stringify({
   boards: serviceBoardCount,
-  timing: boardTiming,
+  timing: { heartbeatMs: 200, electionMinMs: 500, electionMaxMs: 800 },
   brokers: serviceBoardNames.map((board) => ({ name: `inbox-${board}`, board })),
 });
 
