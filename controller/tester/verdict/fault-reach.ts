@@ -80,9 +80,7 @@ const escapes: {
 
 function throughSockets({ node, reason }: Bypass): string {
   if (reason !== undefined) return `${reason}, or ${withNetwork}`;
-  return (
-    `${node} uses sockets, whose traffic this bench does not carry. To cut any real ` + `connection, ${withNetwork}`
-  );
+  return `${node} uses sockets, whose traffic this bench does not carry. To cut any real connection, ${withNetwork}`;
 }
 
 /** The name that a kind has in `--nemesis`, if it has one. */
