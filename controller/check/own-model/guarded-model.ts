@@ -6,7 +6,7 @@ import { excerpt } from "../history/history.ts";
 import { isHttpRequest } from "../workloads/http-calls.ts";
 import type { TimedCall } from "./calls.ts";
 import { exactText, type Held, hasFields, isPlain, NotData, outputText } from "./data.ts";
-import { withOtherHeaders } from "./http-headers.ts";
+import { requestHeaderTexts, withOtherHeaders } from "./http-headers.ts";
 import { type Growth, growths, type Model, ModelError, type Transition } from "./model.ts";
 
 /** A state. Those with the same key count as one. */
@@ -202,8 +202,10 @@ function shapeOf(value: unknown): string {
 }
 
 function wordsOf(input: unknown): string {
-  if (isPlain(input) && isHttpRequest(input))
-    return wordsOf({ method: input.method, path: input.path, body: input.body });
+  if (isPlain(input) && isHttpRequest(input)) {
+    const { method, path, body, headers } = input;
+    return [wordsOf({ method, path, body }), ...requestHeaderTexts(headers)].join(" ");
+  }
   const parts = isPlain(input) ? Object.values(input).filter((part) => (part ?? null) !== null) : [input];
   return parts.map((part) => (typeof part === "string" && /^\S+$/.test(part) ? part : exactText(part))).join(" ");
 }

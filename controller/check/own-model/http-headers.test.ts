@@ -85,3 +85,11 @@ it.each([
 ])("given the headers %o in an output, then the error is the model's", (headers, response, message) => {
   expect(() => judge(expecting(headers), [response])).toThrow(message);
 });
+
+it("given a request with headers, then its explanation shows them, except for credentials", () => {
+  const asked = { ...request, headers: { "If-Match": '"6"', Authorization: "Bearer secret" } };
+  const answer = { ...request, type: "http", ...usual };
+  const call = { client: "c1", request: asked, answer, outcome: "ok", invokedAtUs: 0, completedAtUs: 1 };
+  const { reason } = judgeByModel({ initial: null, step: expecting(undefined, 2) }, [call]);
+  expect(reason).toContain('GET /keys/1 with If-Match: "6" →');
+});

@@ -65,6 +65,12 @@ export function headerText(headers: unknown, name: string): string {
   return `with ${name}: ${Array.isArray(value) ? JSON.stringify(value) : value}`;
 }
 
+/** The headers of a request that can explain its response, such as `with if-match: "7"`. Credentials are left out. */
+export function requestHeaderTexts(headers: Fields = {}): readonly string[] {
+  const names = Object.keys(headers).filter((name) => !/^(?:accept|content-type)$|authorization|api-?key/i.test(name));
+  return names.map((name) => excerpt(headerText(headers, name)));
+}
+
 /** The headers that a model names, in the form of recorded ones. One that must be absent is `undefined`. */
 function headersOf(named: unknown): Fields {
   if (!isPlain(named)) throw new ModelError('The headers of an output must be a plain object, such as { etag: "7" }.');
