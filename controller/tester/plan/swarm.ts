@@ -46,10 +46,13 @@ const steady: Tempo = { seconds: 4, intervalSeconds: 7, requests: 220 };
 /** The same, with time for work that a node does only now and then. */
 const uptime: Tempo = { seconds: 70, intervalSeconds: 120, requests: 120 };
 
-/** Replaces `long` for nodes with backing services. Each node in turn is away for 63 s, longer than the default session of any client. */
+/**
+ * Replaces `long` for nodes with backing services. Each node in turn is away for 63 s, longer than the default session of any client.
+ * A turn has two intervals, and half of one to wait for the fault's aim and for the recovery.
+ */
 function outlastingSessions(nodes: number): Tempo {
   const intervalSeconds = 36;
-  return { seconds: intervalSeconds * (2 * nodes + 1), intervalSeconds, requests: 50 * (nodes + 1) };
+  return { seconds: intervalSeconds * (2.5 * nodes + 1), intervalSeconds, requests: 50 * (nodes + 1) };
 }
 
 type Profile = {
@@ -61,6 +64,7 @@ type Profile = {
   /** See `Swarm`. */
   readonly victim?: "hub" | "follower";
   readonly fileStops?: number;
+  readonly needsBacking?: true;
 };
 
 const calm: Profile = { tempo: burst, kinds: [] };
@@ -78,6 +82,7 @@ const profiles: readonly Profile[] = [
   { tempo: short, kinds: ["noise"] },
   { tempo: quick, kinds: ["reset"] },
   { tempo: short, kinds: ["failover"] },
+  { tempo: short, kinds: ["power-cut", "partition"], needsBacking: true },
   { tempo: uptime, kinds: ["crash", "power-cut"], victim: "hub", fileStops: 8 },
   { tempo: long, kinds: ["pause", "crash"] },
   { tempo: short, kinds: ["crash", "partition"], fileStops: 2 },
@@ -110,7 +115,7 @@ export function drawSeries(basis: SwarmBasis, firstSeed: number): readonly { see
   const possible = asked.filter((kind) => whyImpossible(kind, settings, true) === null);
   // A run records why these did not happen.
   const impossible = asked.filter((kind) => !possible.includes(kind));
-  const cycle = profilesFor(possible);
+  const cycle = profilesFor(possible, hasBackingLinks(settings.backing));
   const affordable = possible.length === 0 ? 0 : Math.ceil(repeats.nodesMin / settings.bench.boards.length);
   return Array.from({ length: Math.max(cycle.length, affordable, repeats.runsMin) }, (_, at) => {
     const seed = firstSeed + at;
@@ -119,11 +124,11 @@ export function drawSeries(basis: SwarmBasis, firstSeed: number): readonly { see
   });
 }
 
-function profilesFor(possible: readonly NodeFaultKind[]): readonly Profile[] {
+function profilesFor(possible: readonly NodeFaultKind[], hasBacking: boolean): readonly Profile[] {
   if (possible.length === 0) return [burst, short, long].map((tempo) => ({ ...calm, tempo }));
-  const listed = profiles.filter(
-    (profile) => profile === calm || profile.kinds.some((kind) => possible.includes(kind)),
-  );
+  const listed = profiles
+    .filter(({ needsBacking }) => hasBacking || !needsBacking)
+    .filter((profile) => profile === calm || profile.kinds.some((kind) => possible.includes(kind)));
   const unlisted = possible.filter((kind) => listed.every(({ kinds }) => !kinds.includes(kind)));
   return [...listed, ...unlisted.map((kind): Profile => ({ tempo: short, kinds: [kind], isMixed: true }))];
 }

@@ -5,6 +5,7 @@ import type { Message } from "../../../device/node/message.ts";
 import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { excerpt } from "./process/line-break.ts";
+import { serviceAt } from "./service-hosts.ts";
 
 /** How a process has ended without being asked to, or has failed to. `code` is that of the system call, such as `ENOENT`. */
 export type Ending =
@@ -86,7 +87,8 @@ export class OutsideWorld extends Error {
   readonly destination: Destination | undefined;
 
   constructor(reason: string, usesNetwork = false, destination?: Destination) {
-    super(reason);
+    const service = destination && serviceAt(destination);
+    super(service === undefined ? reason : `${reason}, instead of the simulated server of --with ${service}`);
     this.usesNetwork = usesNetwork;
     this.destination = destination;
   }

@@ -86,6 +86,7 @@ function finalReadsText({ recovery, nodes }: RecordedRun, ok: number): string {
   if (recovery === undefined) return "none";
   const { reads, answering, ofModel } = recovery;
   if (answering.length === 0 && ofModel?.agreedUs != null) return `every key at some node: ${count(ok, "answer")}`;
+  if (answering.length === 0 && ofModel !== undefined && reads === "probe") return "none";
   if (answering.length === 0) return "no node answered all of them";
   const others = (ofModel?.nodes ?? nodes).filter((node) => !answering.includes(node));
   const each = answering.length < nodes.length ? "each node with clients" : "each node";

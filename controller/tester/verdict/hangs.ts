@@ -29,7 +29,10 @@ export function judgeHangs(result: RecordedRun, workload: Workload, stalls: Mach
   const call = result.calls.find(({ client, invokedAtUs }) => client === request.by && invokedAtUs === request.atUs);
   const later = others === 0 ? "" : ` ${count(others, "later request")} got no answer either.`;
   const [why, question] = isAfterFault
-    ? ["The node stayed up, and the model file has mustAnswer. The run", "Does a call to another node lack a timeout?"]
+    ? [
+        "The node stayed up, and the model file has mustAnswer. The run",
+        "Does a call to another node or to a service lack a timeout?",
+      ]
     : ["No fault touched this request, and the run", "Is there a deadlock, or a path without a reply?"];
   const reason =
     `${request.message.dest} never answered ${asked}. ${why} ${waited}.${later} ${question} ` +

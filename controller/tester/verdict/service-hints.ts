@@ -60,6 +60,8 @@ function resend(first: ServiceExchange, later: readonly ServiceExchange[]): stri
   const { type, command = "", reply } = message;
   const isRead = /^(?:[HM]?GET|[LZ]RANGE|exists|fetch)/i.test(command);
   if (isRead || reply === undefined || flights.at(-1)?.arrivedUs !== null) return null;
+  // The next process of that node has other reasons to send it.
+  if (flights.some(({ lost }) => lost === "dead receiver")) return null;
   const again = later.find((each) => each.message.command === command && kindOf(each) === kindOf(first));
   if (again?.message.reply === undefined || again.message.reply === reply) return null;
   return (

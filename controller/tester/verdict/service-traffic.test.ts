@@ -85,6 +85,7 @@ describe("a hint", () => {
   test("names a command that was sent again after its reply was lost, unless it only reads", () => {
     const twice = (command: string, lost: string | null) =>
       hintFor(exchange(0, "n0", `${command} → 1`, { lost }), exchange(50, "n0", `${command} → 2`));
+    expect(twice("INCR a", "dead receiver")).toBeNull();
     expect(twice("INCR a", "reset")).toContain("redis executed “INCR a” at 0.00 s, but n0 never got the reply");
     expect([twice("INCR a", null), twice("GET a", "reset")]).toEqual([null, null]);
   });

@@ -168,8 +168,10 @@ export class Nemesis implements FaultPlan {
     change.aimedAt = undefined;
     if (aim === null) return;
     Object.assign(change, { needsRush: false, awaits: undefined });
-    // The fault must still begin before the end of the run.
-    const waitUs = Math.min(this.#settings.faultIntervalUs, Math.floor((this.endUs - change.atUs) / 2));
+    // The fault must still begin before the end of the run, and the wait must not cost a later node its long fault.
+    const { faultIntervalUs, swarm } = this.#settings;
+    const waitUsMax = swarm?.outlastedNodes === undefined ? faultIntervalUs : faultIntervalUs / 3;
+    const waitUs = Math.floor(Math.min(waitUsMax, (this.endUs - change.atUs) / 2));
     this.#aim = { ...aim, node, untilUs: change.atUs + waitUs };
   }
 

@@ -1,6 +1,7 @@
 /** The scenes of a run: for seed 1 a fixed opening, and then drawn ones. */
 
 import { createRandom } from "../../../../device/random.ts";
+import { hasBackingLinks } from "../../../experiment/programs/backing.ts";
 import { predates, type RunSettings, type Swarm } from "../settings.ts";
 import {
   type Drawing,
@@ -19,6 +20,7 @@ import {
   outlastingScenes,
   restartWithOldClock,
   scenesOf,
+  stopsBehindCut,
 } from "./scenes.ts";
 
 type DrawingOf = (kinds: readonly NodeFaultKind[]) => Drawing;
@@ -50,7 +52,8 @@ export function* scenesInOrder(
     ...timesOf(),
   });
   if (storedFormat === 6) yield* fixedScenes(settings, kinds);
-  else if (settings.swarm !== undefined) yield* swarmOpening(settings.swarm, kinds, drawingOf);
+  else if (settings.swarm !== undefined)
+    yield* swarmOpening(settings.swarm, hasBackingLinks(settings.backing), kinds, drawingOf);
   else if (seed === 1) yield* opening(settings, kinds, drawingOf);
   else
     yield* onceEach(
@@ -81,11 +84,13 @@ function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawin
 /** The first kind is the run's main one. It begins with its long faults, or the known scenes that combine it with the others. */
 function* swarmOpening(
   { outlasts, outlastedNodes }: Swarm,
+  hasBacking: boolean,
   kinds: readonly NodeFaultKind[],
   drawingOf: DrawingOf,
 ): Iterable<FaultGroup> {
   const main = kinds.slice(0, 1);
-  const combined = [...main.flatMap((kind) => scenesOf(kind, kinds)), restartWithOldClock].filter(
+  const ofBacking = hasBacking ? stopsBehindCut : [];
+  const combined = [...ofBacking, ...main.flatMap((kind) => scenesOf(kind, kinds)), restartWithOldClock].filter(
     (scene) => scene.length > 1 && scene.every(({ kind }) => kinds.includes(kind)),
   );
   const known =

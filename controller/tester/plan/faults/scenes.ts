@@ -87,7 +87,8 @@ const shapes: readonly Shape[] = [
   { kind: "bit-rot" },
   { kind: "lost-flush" },
   { kind: "lie", of: "leader" },
-  ...(["all", "leader", "follower"] as const).map((of) => ({ kind: "reset", of }) as const),
+  // A reset hits only some replies, and a single node may get none in its time.
+  { kind: "reset", of: "all" },
   { kind: "failover" },
 ];
 
@@ -167,6 +168,12 @@ export const restartWithOldClock: FaultGroup = [
   { kind: "clock-jump", of: "leader", byUs: -minute, during: [0, 1.5] },
   { kind: "crash", of: "leader", during: [0.6, 0.8] },
 ];
+
+/** A node stops with the writes that a cut has kept from its backing services. It must not have confirmed them. */
+export const stopsBehindCut: readonly FaultGroup[] = (["power-cut", "crash"] as const).map((kind) => [
+  { kind: "partition", of: "leader", during: [0, 0.8] },
+  { kind, of: "leader", during: [0.7, 0.9] },
+]);
 
 /** A node that starts while another is gone may give up on it for good. */
 const coldStart: Shape = { kind: "crash", of: "follower", during: [0.15, 0.16] };

@@ -9,6 +9,8 @@ import type { Offer } from "./offer.ts";
 
 /** How far the boards may run ahead in one event of the run. */
 const aheadUsMax = 500_000;
+/** Long enough for some writes, and shorter than any timeout of the boards. */
+const lagUs = 500_000;
 
 /** The boards have a queue of their own, so that their many events neither count as the run's nor wake its driver. */
 export class Cluster implements BackingServices {
@@ -18,8 +20,11 @@ export class Cluster implements BackingServices {
   readonly #queue: EventQueue;
   /** Each ends one open connection, if it leads to the given board. */
   readonly #onCrash = new Set<(board: SimBoard) => void>();
-  /** The board that a failover has crashed, until that ends. */
-  #crashed: SimBoard | null = null;
+  /** The board that the present failover crashes; `null` between failovers. */
+  #victim: SimBoard | null = null;
+  /** The boards' event in which it crashes, if its followers lag first. */
+  #lagEnd = noTicket;
+  #failovers = 0;
   /** The run's event in which the boards continue. */
   #wake = noTicket;
 
@@ -68,18 +73,44 @@ export class Cluster implements BackingServices {
   }
 
   setFailover(isOn: boolean): void {
-    const { world } = this.#boards;
     this.#act(() => {
-      if (this.#crashed !== null) world.start(this.#crashed.name);
-      const leaders = [...this.#offers.map((offer) => this.#leaderOf(offer)), world.leader, ...world.boards];
-      const board = isOn ? leaders.find((leader) => leader?.state === "running") : null;
-      this.#crashed = board ?? null;
-      if (!board) return;
-      const removals = this.#offers.flatMap((offer) => offer.removalOf?.(board) ?? []);
-      world.crash(board.name);
-      for (const removal of removals) world.spareClient.submit(removal, () => undefined);
-      for (const onCrash of this.#onCrash) onCrash(board);
+      this.#crashVictim();
+      if (this.#victim !== null) this.#boards.world.start(this.#victim.name);
+      this.#victim = null;
+      if (isOn) this.#beginFailover();
     });
+  }
+
+  /** The leaders of the services take turns. Followers lag before a partition's leader fails, or it would have nothing to lose. */
+  #beginFailover(): void {
+    const { world } = this.#boards;
+    const running = world.boards.filter(({ state }) => state === "running");
+    const seer = world.leader ?? running[0];
+    const ofPartitions = this.#offers.flatMap((offer) => (seer && offer.partitionLeadersSeenBy?.(seer)) ?? []);
+    const names = [...this.#offers.map((offer) => this.#leaderOf(offer)?.name), ...ofPartitions];
+    const leaders = [...new Set(names)].flatMap((name) => running.filter((board) => board.name === name));
+    const victim = leaders[this.#failovers % leaders.length] ?? seer ?? null;
+    this.#victim = victim;
+    this.#failovers += 1;
+    if (victim === null || !ofPartitions.includes(victim.name)) {
+      this.#crashVictim();
+      return;
+    }
+    for (const { name } of running) if (name !== victim.name) world.pause(name);
+    this.#lagEnd = world.queue.at(world.nowUs + lagUs, () => this.#crashVictim());
+  }
+
+  /** No effect if it is down. */
+  #crashVictim(): void {
+    const { world } = this.#boards;
+    const victim = this.#victim;
+    world.queue.cancel(this.#lagEnd);
+    if (victim?.state !== "running") return;
+    const removals = this.#offers.flatMap((offer) => offer.removalOf?.(victim) ?? []);
+    world.crash(victim.name);
+    for (const { name } of world.boards) world.resume(name);
+    for (const removal of removals) world.spareClient.submit(removal, () => undefined);
+    for (const onCrash of this.#onCrash) onCrash(victim);
   }
 
   /** Like a hosted service, one with a leader refuses connections until the next one has taken over. */

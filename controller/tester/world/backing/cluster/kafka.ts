@@ -22,5 +22,11 @@ export async function loadOffer(): Promise<Offer> {
         return topics instanceof TopicsMachine && topics.boards.length === serviceBoardCount;
       },
     },
+    partitionLeadersSeenBy(board) {
+      const topics = machineOf(board, "topics");
+      if (!(topics instanceof TopicsMachine)) return [];
+      const partitions = [...topics.topics()].flatMap((topic) => topic.partitions);
+      return partitions.flatMap(({ leader }) => (leader === null ? [] : (topics.board(leader)?.name ?? [])));
+    },
   };
 }

@@ -16,6 +16,8 @@ export type Offer = {
   readonly start?: { readonly request: Uint8Array; hasStarted(board: SimBoard): boolean };
   /** If one board serves all clients: its name, by the state of `board`. */
   leaderSeenBy?(board: SimBoard): string | undefined;
+  /** If each partition has a leader, which may confirm a write before its followers have it: their names. */
+  partitionLeadersSeenBy?(board: SimBoard): readonly string[];
   /** The call that takes this board out of the service, which would otherwise wait for a timeout after the board's crash. */
   removalOf?(board: SimBoard): Call | undefined;
 };

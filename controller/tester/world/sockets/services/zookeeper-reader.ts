@@ -97,7 +97,7 @@ function describe(body: RequestBody): Described {
     case "auth":
       return { text: "auth (hidden)", subject, isRoutine: true };
     default:
-      return { ...plain, isRoutine: ["ping", "setWatches", "sasl"].includes(body.kind) };
+      return { ...plain, isRoutine: ["ping", "setWatches", "sasl", "unknown"].includes(body.kind) };
   }
 }
 
