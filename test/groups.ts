@@ -56,6 +56,7 @@ export const gate: readonly Group[] = [
       "controller/cli/tester/virtual-time",
       "controller/cli/tester/fault-reach",
       "controller/cli/tester/http-services",
+      "controller/cli/tester/built-in-services",
       "controller/cli/tester/own-files",
       "controller/course/any-language/go",
       "test/site",

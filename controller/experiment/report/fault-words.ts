@@ -88,7 +88,7 @@ export function faultSentence(fault: AnyFault, targets: readonly string[]): stri
     case "reset":
       return `the connections of ${names} to the backing services are reset between a command and its reply.`;
     case "failover":
-      return "the leader of the backing services crashes.";
+      return "a leader of the backing services fails.";
     case "adapter":
       return `the adapter is asked to begin "${fault.name}" on ${names}.`;
     case "transfer-leadership":

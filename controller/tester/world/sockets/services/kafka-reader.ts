@@ -63,9 +63,9 @@ export class KafkaReader implements ProtocolReader {
     const plain = { text: `${request.name}${group}`, subject: "" };
     switch (request.name) {
       case "produce": {
-        const { topics } = request.body;
+        const { topics, acks } = request.body;
         const values = (records: Uint8Array) => listText(recordsOf(records), ({ text }) => text);
-        const text = `produce ${partitionsText(topics, ({ records }) => values(records))}`;
+        const text = `produce ${partitionsText(topics, ({ records }) => values(records))}${acks === -1 ? "" : ` (acks=${acks})`}`;
         const subject = listText(partitionsOf(topics), ({ records }) => values(records));
         return described(request, { text, subject }, (response) => ({
           text: listText(partitionsOf(response.topics), ({ baseOffset }) => `offset ${baseOffset}`),
