@@ -164,38 +164,3 @@ test.each([
   const options = "--with kafka --node-count 1 --time-limit 16 --rate 10 --nemesis failover --nemesis-interval 4";
   expect((await testServer(setup, add, options)).verdict).toBe(verdict);
 });
-
-test("the default test stops a node behind a cut, which loses the writes that it has not awaited", async () => {
-  const setup = `${ioredis()} let sum = Number(await redis.get("sum"));`;
-  // Only a power cut that follows a cut can lose two writes, since these are never in flight together.
-  const add = `
-    const own = (sum += 1);
-    redis.set("sum", own + 1).catch(() => {});
-    return own;`;
-  write(
-    "rising.mjs",
-    `export default {
-      initial: 0,
-      step: (last, _request, seen) => (seen === undefined ? { state: last } : seen.body > last ? { state: seen.body, output: seen } : []),
-    };
-    export const generate = () => ({ method: "POST", path: "/" });`,
-  );
-  const options = "--with redis --node-count 1 --concurrency 1 --model rising.mjs";
-  expect((await testServer(setup, add, `${options} --nemesis partition,power-cut`)).verdict).toBe("invalid");
-});
-
-test("the default test cuts off each node for a minute, even if its faults wait in vain for their aim", async () => {
-  const setup = `${ioredis()}
-    await redis.set("a", 1);
-    await redis.get("a");
-    (async () => {
-      for (;; await sleep(1000)) {
-        const beganMs = Date.now();
-        await redis.ping();
-        if (Date.now() - beganMs > 60_000 && (await redis.sadd("cut", process.env.ADRIFT_NODE))) await redis.incr("cuts");
-      }
-    })();`;
-  const add = `return (await redis.get("cuts")) === "3" ? -1 : redis.incr(key);`;
-  const { verdict, reasons } = await testServer(setup, add, "--with redis --node-count 3 --nemesis partition");
-  expect([verdict, reasons]).toEqual(["invalid", expect.stringContaining("200 -1")]);
-});

@@ -19,6 +19,7 @@ function changesOf(options, successesAt = (atUs) => atUs, leaderAt = () => "n2")
   const settings = { ...usual, durationUs: 120 * second, faultIntervalUs: 3 * second, ...options };
   const injector = createFaultInjector(settings.bench, createRandom(1), faultActions);
   const nemesis = new Nemesis(settings, injector, false);
+  for (const reply of options.replies ?? []) nemesis.noteReply(reply);
   const changes: (FaultChange & { atUs: number })[] = [];
   let writesApart = false;
   const writeApart = (isOn) => {
@@ -41,8 +42,8 @@ function changesOf(options, successesAt = (atUs) => atUs, leaderAt = () => "n2")
 }
 
 const beginsOf = (...given) => changesOf(...given).filter(({ begins }) => begins !== null);
-const seriesOf = (firstSeed) => {
-  const settings = { bench: meshBench(5), faults: [], hasAllFaults: true };
+const seriesOf = (firstSeed, changes = {}) => {
+  const settings = { bench: meshBench(5), faults: [], hasAllFaults: true, ...changes };
   return drawSeries({ settings, fixed: [], warmUpUs: 0, hub: "n3" }, firstSeed).map(({ seed, draw }) => ({
     seed,
     ...draw,
@@ -287,4 +288,23 @@ test("given a rush of requests before a fault, then the fault waits for it, and 
   const timesOf = (rush) => changesOf({ faults: ["pause"], rush }).map(({ atUs }) => atUs);
   const [begin, end] = timesOf(undefined);
   expect(timesOf(() => 700).slice(0, 2)).toEqual([begin + 700, end + 700]);
+});
+
+const withRedis = { backing: { builtIn: ["redis"], outside: [], beforeEach: null } };
+
+test("with backing services, each node gets its long cut, even if each waits in vain for its aim", () => {
+  const replies = ["write", "guarded read"].map((answers) => ({ node: "n0", answers, sentUs: 0, arrivalUs: 1 }));
+  const run = seriesOf(1, withRedis).find(({ swarm, faults }) => swarm.outlasts && faults[0] === "partition");
+  const changes = changesOf({ ...run, ...withRedis, replies });
+  const endUsOf = ({ id }) => changes.find((each) => each.id === id && each.ends).atUs;
+  const long = changes.filter((each) => each.begins !== null && endUsOf(each) - each.atUs >= 63 * second);
+  expect(long.map(({ begins }) => begins.text.split(" ")[0]).sort()).toEqual(nodes);
+  expect(endUsOf(long.at(-1))).toBeLessThan(run.durationUs - 20 * second);
+});
+
+test.each(["power-cut", "crash"])("with backing services, a run begins with a %s behind a cut", (kind) => {
+  const run = seriesOf(1, withRedis).find(({ faults }) => faults[0] === kind && faults[1] === "partition");
+  const [cut, stop] = changesOf({ ...run, ...withRedis });
+  expect(cut.begins.text).toContain("n2 cannot reach the backing services");
+  expect(stop).toMatchObject({ begins: { kind }, actions: [{ board: "n2" }] });
 });

@@ -28,6 +28,8 @@ const settings = {
   workload: { ...defaultWorkload, clients: 0 },
 } satisfies Partial<WorldSettings>;
 
+/** By then all boards are connected, and the first election need not wait for a timeout. */
+const bootUs = 100_000;
 const startUsMax = 30_000_000;
 
 /** The wall clock of the nodes at the start of a run, as in `virtual-time/clocks.cjs`. */
@@ -37,7 +39,7 @@ const epochUs = 1_000 * Date.UTC(2030, 0, 1);
 export class Boards {
   readonly world: World;
   /** The world's time at which the run begins: a whole second, so that the wall clocks can be set before. */
-  readonly beginUs: number = 6_000_000;
+  readonly beginUs: number = 1_000_000;
   readonly #connectors = new Map<BuiltInService, ServiceWorld["connect"]>();
 
   constructor(offers: readonly Offer[], seed: number, onLack: (lack: string) => void) {
@@ -54,6 +56,8 @@ export class Boards {
     this.world = world;
     for (const { clock } of world.boards) clock.jumpWall(epochUs - clock.wallUs(this.beginUs));
     world.powerOn();
+    world.runUntil(bootUs);
+    world.timeOut(world.random.pick(world.boards).name);
     world.runUntilTrue(() => world.leader !== null, this.beginUs);
     for (const offer of offers) this.#start(offer);
     if (world.nowUs > this.beginUs) throw new Error(`The services of --with took ${world.nowUs} µs to start.`);
