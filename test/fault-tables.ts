@@ -98,7 +98,8 @@ function needsOfNodes(kind: keyof typeof faultKinds): readonly string[] {
     ? "virtual time"
     : "an HTTP server or [an exported function](../guide/own-node.md#the-same-in-typescript) in the simulator";
   return [
-    !works({ bench: { boards: [0] }, network: {} }) && "two nodes",
+    !works({ bench: { boards: [0] }, network: {} }) &&
+      (kind === "lie" ? "two nodes" : "two nodes, or [a backing service](backing-services.md)"),
     meansOnBoards(kind, true) === null && "a simulated bench",
     !works({ isRealTime: true }) && `\`--network\`${works({}) ? `, or ${inSimulator}` : ""}`,
     faultKinds[kind].needs.prepared === "disk" && "root on boards",

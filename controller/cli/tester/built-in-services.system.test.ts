@@ -156,7 +156,8 @@ test.each([
 ])("under failovers, a Kafka producer is %s with acks=%d", async (verdict, acks) => {
   const setup = `
     import { Kafka } from "kafkajs";
-    const producer = new Kafka({ brokers: ["localhost:9092"] }).producer({ retry: { retries: 0 } });
+    const retry = { retries: 0 };
+    const producer = new Kafka({ brokers: ["localhost:9092"] }).producer({ retry });
     await producer.connect();`;
   const add = `
     const [{ baseOffset }] = await producer.send({ topic: "additions", acks: ${acks}, messages: [{ value: key }] });

@@ -5,7 +5,7 @@ import { kafka } from "../../../../../device/gateway/kafka/protocol.ts";
 import { GroupsMachine } from "../../../../../device/machine/groups/index.ts";
 import { TopicsMachine } from "../../../../../device/machine/topics/index.ts";
 import { serviceBoardCount } from "../../../programs/service-hosts.ts";
-import { firstRequests } from "../board-settings.ts";
+import { firstRequest } from "../kafka-settings.ts";
 import { machineOf, type Offer } from "./offer.ts";
 
 /** A topic is created at its first use, with one partition and a replica on each board. */
@@ -16,7 +16,7 @@ export async function loadOffer(): Promise<Offer> {
     machines: [() => new TopicsMachine(), () => new GroupsMachine()],
     createGateway: (host) => kafka.create({ ...host, decompressors }, kafka.defaults),
     start: {
-      request: firstRequests.kafka,
+      request: firstRequest,
       hasStarted(board) {
         const topics = machineOf(board, "topics");
         return topics instanceof TopicsMachine && topics.boards.length === serviceBoardCount;

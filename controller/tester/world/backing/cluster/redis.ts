@@ -9,7 +9,7 @@ import { Tree } from "../../../../../device/machine/tree/index.ts";
 import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
 import { findPrograms } from "../../../../bench/local/programs.ts";
 import { serviceBoardCount } from "../../../programs/service-hosts.ts";
-import { firstRequests, redisSettings } from "../board-settings.ts";
+import { firstRequest, redisSettings } from "../redis-settings.ts";
 import { BlockingLua } from "./blocking-lua.ts";
 import { machineOf, type Offer } from "./offer.ts";
 
@@ -28,7 +28,7 @@ export async function loadOffer(): Promise<Offer> {
       return redis.create({ ...host, sha1, trustedMs: host.wallMs, startThread: () => thread }, settings);
     },
     start: {
-      request: firstRequests.redis,
+      request: firstRequest,
       hasStarted: (board) => candidatesOf(board).length === serviceBoardCount,
     },
     leaderSeenBy: (board) => candidatesOf(board)[0]?.board,

@@ -2,7 +2,6 @@
 
 import { connect } from "node:net";
 import { messageOf } from "../../../../../device/errors.ts";
-import type { ProtocolSettings } from "../../../../../device/gateway/gateway.ts";
 import { controllerNode, parseBench } from "../../../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../../../base/bench.ts";
 import { inTime } from "../../../../base/in-time.ts";
@@ -16,12 +15,12 @@ import { connectCluster } from "../../../../bench/real-bench.ts";
 import type { AtEnd } from "../../../../bench/start-cleanly.ts";
 import { realTime, waitUntil } from "../../../../bench/time.ts";
 import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
-import { findCandidates } from "../../../../experiment/services/cache/watch.ts";
-import { findTopics } from "../../../../experiment/services/event-log/watch.ts";
 import { type Ask, askBoards, QueryFailure } from "../../../../experiment/services/poller.ts";
 import { serviceBoardCount, serviceFacts } from "../../../programs/service-hosts.ts";
-import { firstRequests, redisSettings } from "../board-settings.ts";
 import { lackSentence } from "../lacks.ts";
+import { kafka } from "./kafka.ts";
+import { redis } from "./redis.ts";
+import type { Setup } from "./setup.ts";
 
 /** In the order of `ServiceHost.board`. */
 export const serviceBoardNames = Array.from({ length: serviceBoardCount }, (_, index) => `pi-${index + 1}`);
@@ -38,21 +37,10 @@ const readyWithinUs = 30_000_000;
 /** During an election no query is answered, and a failover must not wait for it. */
 const queryMsMax = 200;
 
-/** A service that waits for its first client gets this request, and has started when all boards have joined it. */
-type Start = { readonly request: Uint8Array; findJoined(ask: Ask): Promise<readonly unknown[]> };
-
-const setups: {
-  readonly [Service in BuiltInService]: { readonly settings: ProtocolSettings; readonly start?: Start };
-} = {
-  redis: { settings: redisSettings, start: { request: firstRequests.redis, findJoined: findCandidates } },
-  zookeeper: { settings: {} },
-  kafka: {
-    settings: {},
-    start: { request: firstRequests.kafka, findJoined: async (ask) => (await findTopics(ask)).boards },
-  },
-};
+const setups: { readonly [Service in BuiltInService]: Setup } = { redis, zookeeper: { settings: {} }, kafka };
 
 type Parts = {
+  readonly services: readonly BuiltInService[];
   readonly local: LocalBench;
   readonly cluster: ClusterObserver;
   readonly deaths: readonly Death[];
@@ -91,7 +79,7 @@ export class ServiceBoards {
     });
     atEnd(local.close);
     const cluster = await connectCluster(bench, { brokers: local.brokers, keys: null, keepsRecords: false }, atEnd);
-    const boards = new ServiceBoards({ local, cluster, deaths, lacks });
+    const boards = new ServiceBoards({ services, local, cluster, deaths, lacks });
     atEnd(() => boards.#endFailovers());
     await boards.#awaitLeader();
     for (const service of services) await boards.#startService(service);
@@ -148,13 +136,13 @@ export class ServiceBoards {
     return Promise.all(this.#restarts);
   }
 
-  /** After a failover, Redis may have another leader than Raft. */
   async #killLeader(): Promise<string> {
     const { machines } = this.#parts.local;
     // Only one board is down at a time.
     await Promise.all(this.#restarts);
-    const [ofRedis] = (await inTime(this.#query(findCandidates), queryMsMax)) ?? [];
-    const board = machines.running.find((each) => each === ofRedis?.board) ?? this.anyBoard;
+    const findLeader = this.#parts.services.map((service) => setups[service].findLeader).find(Boolean);
+    const leader = findLeader && (await inTime(this.#query(findLeader), queryMsMax));
+    const board = machines.running.find((each) => each === leader) ?? this.anyBoard;
     await machines.kill(board);
     return board;
   }

@@ -1,0 +1,12 @@
+/** Redis on real boards. */
+
+import { findCandidates } from "../../../../experiment/services/cache/watch.ts";
+import { firstRequest, redisSettings } from "../redis-settings.ts";
+import type { Setup } from "./setup.ts";
+
+/** The oldest candidate leads. */
+export const redis: Setup = {
+  settings: redisSettings,
+  start: { request: firstRequest, findJoined: findCandidates },
+  findLeader: async (ask) => (await findCandidates(ask))[0]?.board,
+};
