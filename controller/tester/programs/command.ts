@@ -49,6 +49,7 @@ export function inVirtualTime(
   const services = serviceVariables(run.backing?.builtIn ?? []);
   return {
     ...command,
+    args: withLargeYoungGeneration(command),
     environment: { ...withoutCertificates(command), ...former, ...services, NODE_OPTIONS: optionsWithPreload(command) },
   };
 }
@@ -63,10 +64,24 @@ export function inRealTime(command: ProgramCommand): ProgramCommand {
  * Node 20 parses the extra certificates at each start, although virtual time has no TLS. A launcher such as npx may need them.
  * The preload restores the variable.
  */
-function withoutCertificates({ file, environment, ownsOutput, isServer }: ProgramCommand): NodeJS.ProcessEnv {
+function withoutCertificates(command: ProgramCommand): NodeJS.ProcessEnv {
+  const { environment, ownsOutput } = command;
   const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
-  const isStartedDirectly = ownsOutput === true || (isServer === true && basename(file, ".exe") === "node");
+  const isStartedDirectly = ownsOutput === true || startsServerWithNode(command);
   return isStartedDirectly && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
+}
+
+/**
+ * Spares a server the garbage collections while it loads its modules, which free little. `NODE_OPTIONS` does not allow this flag.
+ * Before Node 24 it costs more than it saves, since V8 then rejects the cached code of Node's own modules.
+ */
+function withLargeYoungGeneration(command: ProgramCommand): readonly string[] {
+  const isFaster = startsServerWithNode(command) && Number.parseInt(process.versions.node, 10) >= 24;
+  return isFaster ? ["--min-semi-space-size=32", ...command.args] : command.args;
+}
+
+function startsServerWithNode({ file, isServer }: ProgramCommand): boolean {
+  return isServer === true && basename(file, ".exe") === "node";
 }
 
 function optionsWithPreload(command: ProgramCommand): string {
