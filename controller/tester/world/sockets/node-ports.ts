@@ -1,5 +1,6 @@
 /** Which node has which port, so that nodes that were written for one machine find each other on `localhost`. */
 
+import { appendTo } from "../../../../device/lists.ts";
 import type { Listening } from "../../../../device/program/protocol/sockets.ts";
 import { type NodeAddress, serverPort } from "../../programs/addresses.ts";
 
@@ -20,8 +21,8 @@ export class NodePorts {
   readonly #known: KnownPorts | undefined;
   /** Those of this run. A node keeps them when it closes them or dies. */
   readonly #opened = new Map<string, OpenedPort>();
-  /** For each ephemeral port, the node that has got it last. */
-  readonly #ephemeral = new Map<string, string>();
+  /** For each ephemeral port, the nodes that have got it, the latest one last. */
+  readonly #ephemeral = new Map<string, string[]>();
 
   constructor(known: KnownPorts | undefined) {
     this.#known = known;
@@ -32,7 +33,7 @@ export class NodePorts {
   }
 
   note(node: string, { protocol, port, servesHttp, isEphemeral }: Listening): void {
-    if (isEphemeral) this.#ephemeral.set(`${protocol} ${port}`, node);
+    if (isEphemeral) appendTo(this.#ephemeral, `${protocol} ${port}`, node);
     else this.#opened.set(`${node} ${protocol} ${port}`, { node, protocol, port, servesHttp });
   }
 
@@ -46,7 +47,8 @@ export class NodePorts {
    * An answer without known ports is also the answer with them, so a run does not depend on when they were discovered.
    */
   ownerOf(node: string, protocol: Listening["protocol"], port: number): string | undefined {
-    if (this.#opened.has(`${node} ${protocol} ${port}`)) return node;
+    const ofEphemeral = this.#ephemeral.get(`${protocol} ${port}`) ?? [];
+    if (this.#opened.has(`${node} ${protocol} ${port}`) || ofEphemeral.includes(node)) return node;
     if (this.#known === undefined) return undefined;
     const same = [...this.#known.opened, ...this.opened].filter(
       (each) => each.protocol === protocol && each.port === port,
@@ -54,7 +56,7 @@ export class NodePorts {
     const [owner, ...others] = new Set(same.map((each) => each.node));
     if (owner !== undefined && others.length === 0) return owner;
     if (port === serverPort || same.some((each) => each.node === node)) return node;
-    return owner === undefined ? this.#ephemeral.get(`${protocol} ${port}`) : undefined;
+    return owner === undefined ? ofEphemeral.at(-1) : undefined;
   }
 }
 
