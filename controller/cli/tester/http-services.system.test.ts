@@ -106,7 +106,7 @@ test.each([
   const { verdict, reason } = result.promises.find(({ name }) => name === "recovery");
   expect([result.time, reason]).toEqual([time, expect.stringMatching(/^"PUT \/keys\/…".*status 500 at n0/)]);
   // A machine that stalls during the short wait leaves the question open.
-  expect(verdict).toBe(reason.includes("The stalls of this machine") ? "unknown" : "invalid");
+  expect(verdict, reason).toBe(reason.includes("The stalls of this machine") ? "unknown" : "invalid");
 });
 
 test("a compressed response is no wrong answer", async () => {
@@ -193,7 +193,7 @@ test("a database outside the test is reached only in real time, where a partitio
   const { port } = database.address() as { port: number };
   const connect = `(await import("node:net")).connect(${port}, "127.0.0.1").write(process.env.PORT);`;
   const { verdict, time, promises } = await testServer(server(replicating("insist"), connect), partition);
-  expect([verdict, time, promises.at(-1).reason]).toEqual(["unknown", "real", expect.stringContaining("netns")]);
+  expect([verdict, time, promises.at(-1).reason]).toEqual(["unknown", "real", expect.stringContaining("--outside")]);
   expect(
     ports.map((each) => each === "8080"),
     "whether each connection came from a simulated node",
