@@ -1,10 +1,10 @@
 /** HTTP servers and their sockets in the simulator, and what changes a test to real time. */
 
 import { mkdirSync, symlinkSync } from "node:fs";
-import { createServer } from "node:net";
+import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { readRunFolder } from "../../runs/stored-run.ts";
 import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
 import { storedWalkthroughOf } from "../../runs/tester/stored-walkthrough.ts";
@@ -183,6 +183,23 @@ test("an error of the only server is reported as such, even before it listens", 
   expect((await testServer(source)).failure.lastErrors.join()).toContain("Error: no configuration");
 });
 
+test("a few connections of another program to a database do not excuse a run with few successes", async () => {
+  const database = createServer((socket) => socket.end());
+  await new Promise<void>((resolve) => database.listen(0, "127.0.0.1", resolve));
+  const { port } = database.address() as { port: number };
+  vi.stubEnv("DATABASE_PORT", String(port));
+  let left = 4;
+  const visits = setInterval(() => left-- > 0 && connect(port, "127.0.0.1").resume(), 500);
+  onTestFinished(() => {
+    clearInterval(visits);
+    database.close();
+    vi.unstubAllEnvs();
+  });
+  write("writes.mjs", `${model.replace(/export const finalReads.*/, "")}\nexport const mustRecover = false;`);
+  const source = server("keys.size === 1 ? 201 : 500");
+  expect((await testServer(source, "--model writes.mjs --real --time-limit 4")).verdict).toBe("invalid");
+});
+
 test("a database outside the test is reached only in real time, where a partition proves nothing", async () => {
   const ports: string[] = [];
   const database = createServer((socket) =>
@@ -191,8 +208,8 @@ test("a database outside the test is reached only in real time, where a partitio
   await new Promise<void>((resolve) => database.listen(0, "127.0.0.1", resolve));
   onTestFinished(() => void database.close());
   const { port } = database.address() as { port: number };
-  const connect = `(await import("node:net")).connect(${port}, "127.0.0.1").write(process.env.PORT);`;
-  const { verdict, time, promises } = await testServer(server(replicating("insist"), connect), partition);
+  const use = `(await import("node:net")).connect(${port}, "127.0.0.1").write(process.env.PORT);`;
+  const { verdict, time, promises } = await testServer(server(replicating("insist"), use), partition);
   expect([verdict, time, promises.at(-1).reason]).toEqual(["unknown", "real", expect.stringContaining("--outside")]);
   expect(
     ports.map((each) => each === "8080"),

@@ -1,6 +1,7 @@
 /** Joins the real sockets of processes to a run: its forwarders and services, and what they mean for the verdict. */
 
 import { isLoopback } from "../../../device/broker/loopback.ts";
+import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
@@ -170,9 +171,10 @@ export class RealNetwork {
   #findUnseenServer({ calls }: RecordedRun): string | undefined {
     if (!this.#settings.isRealTime || this.#services.length > 0) return undefined;
     const lastUs = calls.at(-1)?.invokedAtUs ?? 0;
-    const answers = calls.filter(
-      ({ outcome, invokedAtUs }) => outcome === "ok" && invokedAtUs > lastUs - listedUs,
-    ).length;
+    // Error responses count too, or a few connections of another program would suffice in a run with few successes.
+    const answers = calls
+      .filter(({ invokedAtUs }) => invokedAtUs > lastUs - listedUs)
+      .filter(({ outcome, answer }) => outcome === "ok" || (answer !== null && isHttpResponse(answer))).length;
     const ports = likelyDatabasePorts(process.env).filter((port) => !this.#watch.isServed(port));
     const server = answers === 0 ? undefined : this.#watch.findBusyServer(ports, answers / 2);
     return server === undefined ? this.#watch.usedDatabaseSocket : addressText(server);
