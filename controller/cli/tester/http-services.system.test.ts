@@ -6,20 +6,10 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test, vi } from "vitest";
 import { readRunFolder } from "../../runs/stored-run.ts";
-import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
+import { createModelRuns, keysModel as model } from "../../runs/tester/model-runs.fixture.ts";
 import { storedWalkthroughOf } from "../../runs/tester/stored-walkthrough.ts";
 
 const { folder, run, write, read } = createModelRuns();
-
-/** Each key is written once, and every node must have it in the end. */
-const model = `
-  export default {
-    initial: false,
-    step: (has, { method }) => ({ state: has || method === "PUT", output: { status: has || method === "PUT" ? 200 : 404 } }),
-    partition: ({ path }) => path,
-  };
-  export const generate = (_random, { index }) => ({ method: "PUT", path: "/keys/" + index });
-  export const finalReads = (calls) => calls.map(({ input }) => ({ method: "GET", path: input.path }));`;
 
 /** A server whose `put` decides the status of a write. */
 const server = (put = "200", more = "", listen = "process.env.PORT") => `

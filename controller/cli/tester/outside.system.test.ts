@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, onTestFinished, test, vi } from "vitest";
 import { listen } from "../../base/ports.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
+import { keysModel } from "../../runs/tester/model-runs.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 const resets = join(folder, "resets");
@@ -118,14 +119,7 @@ describe("a counter in a database", () => {
 });
 
 describe("a partition between nodes in real time", () => {
-  const model = `
-    export default {
-      initial: false,
-      step: (has, { method }) => ({ state: has || method === "PUT", output: { status: has || method === "PUT" ? 200 : 404 } }),
-      partition: ({ path }) => path,
-    };
-    export const generate = (_random, { index }) => ({ method: "PUT", path: "/keys/" + index });
-    export const finalReads = (calls) => calls.map(({ input }) => ({ method: "GET", path: input.path }));
+  const model = `${keysModel}
     export const recoveryMs = 5_000;`;
 
   /** `send` is an expression that passes `key` on to `peer`. */

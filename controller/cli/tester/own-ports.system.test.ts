@@ -2,19 +2,9 @@
 
 import { join } from "node:path";
 import { expect, test } from "vitest";
-import { createModelRuns } from "../../runs/tester/model-runs.fixture.ts";
+import { createModelRuns, keysModel as model } from "../../runs/tester/model-runs.fixture.ts";
 
 const { run, write, read } = createModelRuns();
-
-/** Each key is written once, and every node must have it in the end. */
-const model = `
-  export default {
-    initial: false,
-    step: (has, { method }) => ({ state: has || method === "PUT", output: { status: has || method === "PUT" ? 200 : 404 } }),
-    partition: ({ path }) => path,
-  };
-  export const generate = (_random, { index }) => ({ method: "PUT", path: "/keys/" + index });
-  export const finalReads = (calls) => calls.map(({ input }) => ({ method: "GET", path: input.path }));`;
 
 /** `start` makes `server` listen, and may replace `copy`, which passes a key to the other of two nodes. */
 const program = (start: string) => `

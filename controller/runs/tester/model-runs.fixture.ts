@@ -5,6 +5,16 @@ import { join } from "node:path";
 import { afterAll } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
 
+/** The model of an HTTP service in which each key is written once, and every node must have it in the end. */
+export const keysModel = `
+  export default {
+    initial: false,
+    step: (has, { method }) => ({ state: has || method === "PUT", output: { status: has || method === "PUT" ? 200 : 404 } }),
+    partition: ({ path }) => path,
+  };
+  export const generate = (_random, { index }) => ({ method: "PUT", path: "/keys/" + index });
+  export const finalReads = (calls) => calls.map(({ input }) => ({ method: "GET", path: input.path }));`;
+
 /** A folder for the tests of one file. */
 export function createModelRuns() {
   const { folder, adrift, remove } = createTestShell();
