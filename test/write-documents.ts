@@ -1,4 +1,4 @@
-/** Updates the generated parts of documents: `npx tsx test/write-documents.ts`. */
+/** Updates the generated parts of documents, and the library for Go: `npx tsx test/write-documents.ts`. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -13,6 +13,7 @@ import {
   runCommand,
 } from "./documents.ts";
 import { faultTables } from "./fault-tables.ts";
+import { goLibraryPath, joinGoLibrary } from "./go-library.ts";
 
 function write(path: string, name: string, part: string): void {
   const document = readDocument(path);
@@ -21,6 +22,7 @@ function write(path: string, name: string, part: string): void {
   writeFileSync(join(root, path), text);
 }
 
+writeFileSync(join(root, goLibraryPath), joinGoLibrary());
 const { out } = await runCommand("npx adrift demo", makeFolder());
 write("README.md", "demo", demoPicture(out));
 write("docs/labs/README.md", "labs", labTable());

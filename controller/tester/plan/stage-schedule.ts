@@ -10,6 +10,8 @@ export type StageCase = {
   readonly nodeCount: number;
   /** Steps with commas between them, or `none`. */
   readonly schedule: string;
+  /** When the last delay of a goroutine may begin. Set only in the search for the one that matters. */
+  readonly lastDelayUs?: number;
 };
 
 /** What a run of a stage recorded, besides its events. */
@@ -58,6 +60,7 @@ const verbsAlone = [
   "noise",
   "twice",
   "reorder",
+  "busy",
   ...laterVerbs.alone,
 ] as const;
 const stepsMax = 200;

@@ -5,6 +5,16 @@ import type { FileCall } from "../../../device/program/protocol/files.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import type { Bypass } from "./bypass.ts";
 
+/** A goroutine that the scheduler has held up. `before` is `start`, `lock`, `channel` or `call`, and `place` is like `raft.go:12`. */
+export type GoroutineDelay = {
+  readonly node: string;
+  readonly place: string;
+  readonly before: string;
+  readonly fromUs: number;
+  /** `null` if a crash or the end of the run came first. */
+  toUs: number | null;
+};
+
 /** What the programs of a run report, besides the results of their turns. */
 export type HostListener = {
   /** The program was sent `init`, or has replied to it. These messages do not pass through the world. */
@@ -20,7 +30,11 @@ export type HostListener = {
   /** The program waits after a system call on its data directory. Returns whether it may continue; otherwise it is killed soon. */
   onFileCall?(node: string, call: FileCall): boolean;
   /** The program's threads take turns in an order that the seed does not decide. */
-  onThreads?(): void;
+  onThreads?(canDelay: boolean): void;
+  /** How long a goroutine may be delayed in the turn that begins now. */
+  delayMsMax?(): number;
+  /** A delay has begun in this turn. Returns what to call at its end. */
+  onDelay?(delay: Pick<GoroutineDelay, "node" | "place" | "before">): () => void;
   /** The program has a way around some faults. */
   onBypass?(bypass: Bypass): void;
   /** A turn has changed whether the program has pending asynchronous operations. */

@@ -28,6 +28,7 @@ export function testDocument(reported: ReportedRun) {
     diskStops: suspectStops(reported),
     violation: judged.violation,
     steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
+    delays: judged.delays ?? [],
     stage: result.stage?.stageCase ?? null,
     seed,
     runs,

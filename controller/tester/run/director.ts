@@ -26,6 +26,8 @@ export type Director = {
   /** The faults that have begun. */
   readonly faults: readonly NodeFault[];
   readonly record: StageRecord;
+  /** How long a goroutine may be delayed from now on. */
+  readonly delayMsMax: number;
   /** Called when all nodes are ready. */
   begin(): void;
   /** Called when a node is ready again. */

@@ -5,7 +5,7 @@ import { grouped, seconds } from "../../base/words.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { EndlessTurn } from "../programs/failures.ts";
-import type { HostListener, StartHost } from "../programs/host-listener.ts";
+import type { GoroutineDelay, HostListener, StartHost } from "../programs/host-listener.ts";
 import { type Guard, Interrupted } from "../programs/modules/guard.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import type { DirectedSettings } from "./director.ts";
@@ -44,6 +44,8 @@ export class RunDriver {
   readonly awaits: AwaitChange[] = [];
   /** See `HostListener.onThreads`. */
   hasThreads = false;
+  /** `null` unless the program's goroutines can be delayed. */
+  delays: GoroutineDelay[] | null = null;
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
   readonly #watcher: RunWatcher;
@@ -79,8 +81,17 @@ export class RunDriver {
         this.#continue();
       },
       onCaveat: (caveat) => this.caveats.add(caveat),
-      onThreads: () => {
+      onThreads: (canDelay) => {
         this.hasThreads = true;
+        if (canDelay) this.delays ??= [];
+      },
+      delayMsMax: () => this.run.delayMsMax,
+      onDelay: (begun) => {
+        const delay: GoroutineDelay = { ...begun, fromUs: this.run.world.nowUs, toUs: null };
+        this.delays?.push(delay);
+        return () => {
+          delay.toUs = this.run.world.nowUs;
+        };
       },
       onFileCall: (node, call) => this.run.disks.onFileCall(node, call),
       onBypass: (bypass) => this.run.bypasses.push(bypass),

@@ -13,6 +13,7 @@ import type { RequestScript } from "../plan/workloads/workload.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
+import type { GoroutineDelay } from "../programs/host-listener.ts";
 import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
 import type { OpenedPort } from "../world/sockets/node-ports.ts";
 
@@ -107,6 +108,8 @@ export type RecordedRun = {
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */
   readonly hasThreads?: true;
+  /** In the order of their beginning. Missing unless the program's goroutines can be delayed. Not stored. */
+  readonly delays?: readonly GoroutineDelay[];
   /** Missing unless the run belongs to a stage. */
   readonly stage?: StageRecord;
 };

@@ -179,6 +179,11 @@ export class Run {
     return stops.length === 0 ? planned : [...planned, ...stops].sort((one, other) => one.fromUs - other.fromUs);
   }
 
+  /** How long a goroutine may be delayed from now on. Only a stage delays any. */
+  get delayMsMax(): number {
+    return this.#director?.delayMsMax ?? 0;
+  }
+
   /** How long clients have worked. */
   get doneUs(): number {
     return this.beganAtUs === null ? 0 : Math.min(this.world.nowUs - this.beganAtUs, this.#settings.durationUs);

@@ -54,8 +54,8 @@ export class ClusterView {
     this.#views.delete(node);
   }
 
-  /** Returns whether the node has become a leader. */
-  add({ node, atUs, report }: ReportEvent): boolean {
+  /** Returns whether the node has become a leader. A report that may be delayed shows nothing about the election timeout. */
+  add({ node, atUs, report }: ReportEvent, mayBeDelayed = false): boolean {
     const view = this.of(node);
     view.commitIndex = Math.max(view.commitIndex, committedBy(report));
     if (report.type === "raft_log") view.snapshotIndex = report.snapshot?.index ?? view.snapshotIndex;
@@ -66,7 +66,7 @@ export class ClusterView {
     view.hasReported = true;
     if (role === view.role && term === view.term) return false;
     if (term > view.term && this.quietSinceUs !== null) {
-      this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
+      if (!mayBeDelayed) this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
       this.quietSinceUs = atUs;
     }
     const isDeposed = role === "follower" && (view.isDeposed || view.role === "leader");

@@ -38,6 +38,10 @@ import { StageStory } from "./story.ts";
 
 const bulkRequests = { tail: 60, fill: 60, grow: 1_200 };
 const bulkClients = 4;
+/** The longest delay of a goroutine on a busy machine. */
+const delayMsMax = 1_000;
+/** Delays begin only this long into a step. Progress is due after 20 s at the earliest, so no verdict on it rests on them. */
+const busyUsMax = 3_000_000;
 
 /** The director of one run. */
 export class StageDirector implements Director {
@@ -56,6 +60,8 @@ export class StageDirector implements Director {
   /** `null` before the start and after the end. */
   #script: Waiting | null = null;
   #wake: Ticket = noTicket;
+  /** From `busy` until the schedule ends: when the current step began. Otherwise `null`. */
+  #busySinceUs: number | null = null;
 
   constructor(settings: RunSettings, stageCase: StageCase, parts: DirectorParts) {
     const { bench, isRealTime } = settings;
@@ -94,6 +100,12 @@ export class StageDirector implements Director {
     return { stageCase: this.#stageCase, moments: this.#story.moments, stall: this.#stall };
   }
 
+  get delayMsMax(): number {
+    const { nowUs } = this.#parts.world;
+    const isBusy = this.#busySinceUs !== null && nowUs <= this.#busySinceUs + busyUsMax;
+    return isBusy && nowUs <= (this.#stageCase.lastDelayUs ?? Infinity) ? delayMsMax : 0;
+  }
+
   /** Call when all nodes are ready. */
   begin(): void {
     this.#script = this.#play();
@@ -110,7 +122,8 @@ export class StageDirector implements Director {
   onReport(event: ReportEvent): void {
     const { view } = this.#scene;
     const { commitIndex } = view.of(event.node);
-    if (view.add(event)) this.#story.note(`${event.node} leads term ${view.of(event.node).term}.`);
+    const mayBeDelayed = this.#busySinceUs !== null && event.atUs <= this.#busySinceUs + busyUsMax + 1_000 * delayMsMax;
+    if (view.add(event, mayBeDelayed)) this.#story.note(`${event.node} leads term ${view.of(event.node).term}.`);
     this.#story.noteSnapshot(event, commitIndex);
     this.wake();
   }
@@ -141,11 +154,13 @@ export class StageDirector implements Director {
     const steps = parseSchedule(schedule);
     yield* this.#perform({ verb: "elect", places: [0] });
     for (const step of steps) {
+      if (step.verb === "busy" || this.#busySinceUs !== null) this.#busySinceUs = world.nowUs;
       yield* this.#perform(step);
       this.#clients.losesAnswers = step.verb === "lose";
       // The story is ordered by time.
       yield* pause(world, 1);
     }
+    this.#busySinceUs = null;
     yield* this.#perform({ verb: "heal", places: [] });
     yield* this.#perform({ verb: "start", places: [...this.#cast.keys()] });
     yield* this.#sessions.retry();
@@ -203,6 +218,9 @@ export class StageDirector implements Director {
       case "reorder":
         network.reorder(view);
         return faults.begin("Messages overtake each other from now on.");
+      case "busy":
+        this.#story.note("The machines are busy from now on, so goroutines are sometimes delayed.");
+        return;
       case "heal":
         network.heal();
         return faults.end(["heal", "release"], "The network is whole again.");

@@ -13,8 +13,10 @@ import { executeRun, type NodeProgram, type RunTools } from "../run/execute.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
+import { withDecisiveDelay } from "./delays.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
-import { casesForCalls, casesOfStage, drawnCase } from "./schedules/plots.ts";
+import { casesOfStage, drawnCase } from "./schedules/plots.ts";
+import { casesForThreads } from "./schedules/threads.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */
@@ -77,35 +79,39 @@ export async function runStage(
     shrinkEndMs ??= performance.now() - lastRunMs + shrinkMsMax[isRealTime ? "real" : "virtual"];
     return plan.schedule === undefined && performance.now() + lastRunMs < shrinkEndMs && !tools.watcher.isInterrupted();
   };
-  const searching = searchAllCases(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue });
-  let next = searching.next();
-  for (let number = 1; next.done !== true; number += 1) {
-    if (shrinkEndMs === null) watcher.onRun(number, Math.max(number, cases.length));
-    const startedMs = performance.now();
-    const run = await runCase(next.value, isRealTime ? watcher.onMessage : undefined);
-    lastRunMs = performance.now() - startedMs;
-    next = searching.next(run);
-  }
-  const { run } = next.value;
+  const runAll = async <Result>(searching: Search<Result>): Promise<Result> => {
+    let next = searching.next();
+    for (let number = 1; next.done !== true; number += 1) {
+      if (shrinkEndMs === null) watcher.onRun(number, Math.max(number, cases.length));
+      const startedMs = performance.now();
+      const run = await runCase(next.value, isRealTime ? watcher.onMessage : undefined);
+      lastRunMs = performance.now() - startedMs;
+      next = searching.next(run);
+    }
+    return next.value;
+  };
+  const { run, runs } = await runAll(
+    searchAllCases(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue }),
+  );
+  const explained = await runAll(withDecisiveDelay(run, () => !tools.watcher.isInterrupted()));
   const { interrupted, benchFailure, isCostly = false } = run.result;
   const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
   const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
   restoreLogs(folder, logsOf.get(run) ?? []);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());
-  return { ...next.value, again: again?.result ?? null };
+  return { run: explained, runs, again: again?.result ?? null };
 }
 
-/** Only a run shows whether the program has threads, and so needs further cases. */
+/** Only a run shows whether the program has threads, and whether they can be delayed. That decides the cases after the first. */
 function* searchAllCases(plan: StagePlan, cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
-  const usual = yield* search(cases, shrinking);
-  const { result, judged } = usual.run;
-  const needsMore = result.hasThreads === true && judged.verdict === "valid" && plan.schedule === undefined;
-  const further = needsMore
-    ? casesForCalls(plan.name, { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length })
-    : [];
-  if (further.length === 0) return usual;
-  const { run, runs } = yield* search(further, shrinking);
-  return { run, runs: usual.runs + runs };
+  const first = yield* search(cases.slice(0, 1), shrinking);
+  const { result, judged } = first.run;
+  const choices = { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length, canDelay: result.delays !== undefined };
+  const isAdapted = result.hasThreads === true && plan.schedule === undefined;
+  const others = isAdapted ? casesForThreads(plan.name, cases.slice(1), choices) : cases.slice(1);
+  if (judged.verdict !== "valid" || others.length === 0) return first;
+  const { run, runs } = yield* search(others, shrinking);
+  return { run, runs: 1 + runs };
 }
 
 /** A run in real time takes many seconds, so a stage is brief there. */

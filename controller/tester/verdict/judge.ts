@@ -15,6 +15,7 @@ import { countHanging } from "../clients/unanswered.ts";
 import { isLaterStage, stageNames } from "../plan/stage-names.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
+import type { GoroutineDelay } from "../programs/host-listener.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeAnswers, spanOf } from "./answers.ts";
 import { doubtEarlierState } from "./earlier-state.ts";
@@ -59,6 +60,8 @@ export type JudgedRun = {
   readonly violation: RaftViolation | null;
   /** What led to the violation or, in a stage, to any broken promise. */
   readonly steps: readonly StoryStep[];
+  /** The delays of goroutines that the steps name. */
+  readonly delays?: readonly GoroutineDelay[];
 };
 
 /** A stage waits at least this long for progress. */

@@ -4,7 +4,7 @@
 // A node in Go with goroutines, locks and blocking calls, for `adrift test` and for Maelstrom. It needs Go 1.25 or later.
 // Copy this file beside yours, and call Run from main. See own-raft-in-go.md.
 //
-// The file has five parts: the node, clients, Raft's reports, time, and the watchdog that explains a deadlock.
+// It is joined from the files in Adrift's folder device/program/go/library. A program uses only its first three parts.
 
 package main
 
@@ -12,10 +12,12 @@ import (
 	"bufio"
 	"bytes"
 	"cmp"
+	"encoding/gob"
 	"encoding/json"
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"math"
 	"math/rand"
 	"os"
 	"path/filepath"
@@ -32,7 +34,7 @@ import (
 	"time"
 )
 
-// ---- The node ----
+// ---- The node: its start, its calls, and its saved state. ----
 
 // Node is one member of the cluster. Call Handle, Serve and Watch in the start function, and all other methods from any goroutine.
 type Node struct {
@@ -43,20 +45,23 @@ type Node struct {
 
 	isVirtual bool
 	hasBench  bool // Maelstrom has no bench, so it gets no reports and saves.
+	seed      uint64
 	handlers  map[string]reflect.Value
 	serve     func(Request) Reply
 	observe   func()
 	hasOutput chan struct{} // wakes the writer in real time
+	warnings  sync.Map
 
-	mu       sync.Mutex
-	outbox   []outgoing
-	reports  []any
-	reported raftState
-	saved    json.RawMessage
-	isSaving bool
-	firstID  int64
-	counts   map[string]int64 // the calls to each peer
-	calls    map[callKey]pendingCall
+	mu        sync.Mutex
+	outbox    []outgoing
+	reports   []any
+	reported  raftState
+	isRoleNew bool // whether the role or the term has changed since takeChange
+	saved     json.RawMessage
+	isSaving  bool
+	firstID   int64
+	counts    map[string]int64 // the calls to each peer
+	calls     map[callKey]pendingCall
 }
 
 // ErrNoReply is the error of a call that has timed out. The peer may have handled it, or may still do so.
@@ -78,9 +83,10 @@ type outgoing struct {
 }
 
 type incoming struct {
-	Src  string  `json:"src"`
-	At   int64   `json:"at"`
-	Body rpcBody `json:"body"`
+	Src        string  `json:"src"`
+	At         int64   `json:"at"`
+	DelayMsMax int64   `json:"delay_max"` // how long a goroutine may be delayed in this turn
+	Body       rpcBody `json:"body"`
 }
 
 // rpcBody is the body of a call, of its reply, or of an error.
@@ -90,6 +96,7 @@ type rpcBody struct {
 	InReplyTo int64           `json:"in_reply_to,omitempty"`
 	Args      json.RawMessage `json:"args,omitempty"`
 	Reply     json.RawMessage `json:"reply,omitempty"`
+	Gobs      gobsByPath      `json:"gobs,omitempty"`
 	Code      int             `json:"code,omitempty"`
 	Text      string          `json:"text,omitempty"`
 }
@@ -98,6 +105,7 @@ type rpcBody struct {
 // returned. Create all timers, channels and goroutines within start or later: only those can use virtual time.
 func Run(start func(node *Node)) {
 	runtime.GOMAXPROCS(1)
+	gob.Register(Request{})
 	// What the program prints must not mix with its messages.
 	link := stdio{bufio.NewReader(os.Stdin), os.Stdout}
 	os.Stdout = os.Stderr
@@ -128,9 +136,9 @@ func newNode(link stdio) (*Node, incoming) {
 	body := init.Body
 	// Virtual time needs the timers of Go 1.23, whatever go.mod says. And Seed has no effect by default.
 	os.Setenv("GODEBUG", os.Getenv("GODEBUG")+",asynctimerchan=0,randseednop=0")
+	hash := fnv.New64a()
+	hash.Write([]byte(body.Seed))
 	if body.Seed != "" {
-		hash := fnv.New64a()
-		hash.Write([]byte(body.Seed))
 		rand.Seed(int64(hash.Sum64()))
 	}
 	return &Node{
@@ -140,6 +148,7 @@ func newNode(link stdio) (*Node, incoming) {
 		CallTimeout: 2 * time.Second,
 		isVirtual:   body.Turns,
 		hasBench:    os.Getenv("ADRIFT_SEED") != "",
+		seed:        hash.Sum64(),
 		handlers:    map[string]reflect.Value{},
 		saved:       body.Saved,
 		// A late reply to a call from before a crash must not match a new call.
@@ -161,12 +170,15 @@ func (n *Node) Handle(method string, handler any) {
 }
 
 // Call runs a handler of a peer, waits for it, and fills reply, which is a pointer. Both are sent as JSON, so only exported fields
-// arrive. Calls can be lost, late or repeated. Never hold a lock during a call.
+// arrive. A value in an interface keeps its type if gob knows that, as after gob.Register. Calls can be lost, late or repeated.
+//
+// Call may read args until it returns, so pass a copy of a slice that may change. Never hold the lock of Watch during a call.
 func (n *Node) Call(peer, method string, args, reply any) error {
 	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
 		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
 	}
-	body := rpcBody{Type: method, Args: n.encode(args)}
+	body := rpcBody{Type: method}
+	body.Args, body.Gobs = n.encode(args)
 	box := n.newMailbox()
 	n.mu.Lock()
 	n.counts[peer]++
@@ -177,6 +189,8 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	n.send(peer, body)
 
 	line := box.take()
+	// Before anything that the race detector could take for synchronization with a goroutine that has changed args.
+	readAgain(reflect.ValueOf(args))
 	if len(line) == 0 {
 		return ErrNoReply
 	}
@@ -185,13 +199,16 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	if answer.Body.Type == "error" {
 		return errors.New(answer.Body.Text)
 	}
-	mustDecode(answer.Body.Reply, reply)
+	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
 	return nil
 }
 
-// Save replaces the state that survives a crash. It is stored as JSON before any later call or reply leaves.
+// Save replaces the state that survives a crash. It is encoded as in Call, and stored before any later call or reply leaves.
 func (n *Node) Save(state any) {
-	encoded := n.encode(state)
+	encoded, gobs := n.encode(state)
+	if gobs != nil {
+		encoded = mustEncode(savedWithGobs{gobs, encoded})
+	}
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.saved, n.isSaving = encoded, true
@@ -205,8 +222,18 @@ func (n *Node) Load(state any) bool {
 	if saved == nil || string(saved) == "null" {
 		return false
 	}
-	mustDecode(saved, state)
+	parts := savedWithGobs{State: saved}
+	if bytes.HasPrefix(saved, []byte(`{"adrift_gobs":`)) {
+		parts = savedWithGobs{}
+		mustDecode(saved, &parts)
+	}
+	decodeWithGobs(parts.State, parts.Gobs, state)
 	return true
+}
+
+type savedWithGobs struct {
+	Gobs  gobsByPath      `json:"adrift_gobs"`
+	State json.RawMessage `json:"state"`
 }
 
 // finishCall ends a call with the line of its reply, or with nil after its timeout. Whichever comes second is dropped.
@@ -240,12 +267,13 @@ func (n *Node) handle(line []byte) {
 		fmt.Fprintln(os.Stderr, answer.Text)
 	default:
 		args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
-		mustDecode(message.Body.Args, args.Interface())
+		decodeWithGobs(message.Body.Args, message.Body.Gobs, args.Interface())
 		results := handler.Call([]reflect.Value{args.Elem(), reply})
 		if len(results) == 1 && !results[0].IsNil() {
 			answer.Code, answer.Text = unknownOutcome, fmt.Sprint(results[0])
 		} else {
-			answer.Type, answer.Reply = method+"_ok", n.encode(reply.Interface())
+			answer.Type = method + "_ok"
+			answer.Reply, answer.Gobs = n.encode(reply.Interface())
 		}
 		if !n.isVirtual && n.hasBench {
 			// At once, because another call could soon raise the term, and so hide a vote.
@@ -265,6 +293,14 @@ func (n *Node) send(dest string, body any) {
 	}
 }
 
+// warnOnce writes a warning to the node's log, and below the verdict.
+func (n *Node) warnOnce(warning string) {
+	if _, isKnown := n.warnings.LoadOrStore(warning, true); !isKnown {
+		fmt.Fprintf(os.Stderr, "%s has a warning: %s\n", n.ID, warning)
+		n.addCaveat(warning)
+	}
+}
+
 // addCaveat puts a sentence below the verdict.
 func (n *Node) addCaveat(text string) {
 	if n.hasBench {
@@ -272,53 +308,7 @@ func (n *Node) addCaveat(text string) {
 	}
 }
 
-// checkedTypes holds the types that encode has looked at.
-var checkedTypes sync.Map
-
-// encode returns the JSON of a value of the program, and warns of fields that this leaves out.
-func (n *Node) encode(value any) json.RawMessage {
-	n.warnOfHiddenFields(reflect.TypeOf(value))
-	return mustEncode(value)
-}
-
-func (n *Node) warnOfHiddenFields(kind reflect.Type) {
-	if _, isChecked := checkedTypes.LoadOrStore(kind, true); isChecked || kind == nil {
-		return
-	}
-	switch kind.Kind() {
-	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
-		n.warnOfHiddenFields(kind.Elem())
-	case reflect.Struct:
-		if reflect.PointerTo(kind).Implements(reflect.TypeFor[json.Marshaler]()) {
-			return
-		}
-		for at := range kind.NumField() {
-			if field := kind.Field(at); field.IsExported() || field.Anonymous {
-				n.warnOfHiddenFields(field.Type)
-			} else {
-				warning := fmt.Sprintf("The field %s of %v is neither sent nor saved, because it begins with a small letter.", field.Name, kind)
-				fmt.Fprintf(os.Stderr, "%s has a warning: %s\n", n.ID, warning)
-				n.addCaveat(warning)
-			}
-		}
-	}
-}
-
-func mustEncode(value any) []byte {
-	encoded, err := json.Marshal(value)
-	if err != nil {
-		panic(err)
-	}
-	return encoded
-}
-
-func mustDecode(encoded []byte, value any) {
-	if err := json.Unmarshal(encoded, value); err != nil {
-		panic(err)
-	}
-}
-
-// ---- Clients ----
+// ---- The requests of clients, and a key-value store for them. ----
 
 // The codes of errors. After each of these, the client knows that its request had no effect.
 const (
@@ -438,6 +428,10 @@ func (request Request) MarshalJSON() ([]byte, error) {
 	return []byte(cmp.Or(request.text, "null")), nil
 }
 
+// GobEncode and GobDecode let a request be a command in a log that gob encodes.
+func (request Request) GobEncode() ([]byte, error)      { return request.MarshalJSON() }
+func (request *Request) GobDecode(encoded []byte) error { return request.UnmarshalJSON(encoded) }
+
 // UnmarshalJSON reads a client's message.
 func (request *Request) UnmarshalJSON(encoded []byte) error {
 	var wire *wireRequest
@@ -457,7 +451,7 @@ func (request *Request) UnmarshalJSON(encoded []byte) error {
 	return nil
 }
 
-// ---- Raft's reports ----
+// ---- Raft's reports. ----
 
 // Compacted is a log whose beginning a snapshot has replaced.
 type Compacted struct {
@@ -484,10 +478,14 @@ func (entry reportedEntry) MarshalJSON() ([]byte, error) {
 }
 
 // Watch calls report under the lock, before any message leaves and whenever the node has come to rest. So no change goes unreported.
+//
+// If one goroutine owns the state, the lock is nil. report then asks that goroutine to call Report, and waits until it has.
 func (n *Node) Watch(lock sync.Locker, report func()) {
 	n.observe = func() {
-		lock.Lock()
-		defer lock.Unlock()
+		if lock != nil {
+			lock.Lock()
+			defer lock.Unlock()
+		}
 		report()
 	}
 }
@@ -495,10 +493,12 @@ func (n *Node) Watch(lock sync.Locker, report func()) {
 func (n *Node) observeRaft() {
 	if n.observe != nil {
 		n.observe()
+		finishedHandlers.Add(1)
 	}
 }
 
-// Report tells the bench what has changed in the state of a Raft. Call it under the lock on that state, best through Watch.
+// Report sends the bench what has changed in the state of a Raft. Call it through Watch, or else after each change and before a
+// message can depend on that.
 //
 // The role is "follower", "candidate" or "leader". votedFor is a node's name, or empty. The log is a slice that begins with the
 // entry 1, or a Compacted. Each entry is a struct with the fields Term and Command. A command is a Request, or a string from
@@ -514,7 +514,15 @@ func (n *Node) Report(role string, term int, votedFor string, log any, commitInd
 	if n.hasBench {
 		n.reports = append(n.reports, now.changesSince(n.reported)...)
 	}
+	n.isRoleNew = n.isRoleNew || now.role != n.reported.role || now.term != n.reported.term
 	n.reported = now
+}
+
+func (n *Node) takeChange() (isRoleNew bool) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	isRoleNew, n.isRoleNew = n.isRoleNew, false
+	return isRoleNew
 }
 
 // changesSince returns the bodies of the reports.
@@ -592,8 +600,8 @@ func requestText(command reflect.Value) string {
 			text = inner
 		case Request:
 			text = inner.text
-		case map[string]any:
-			panic("a Command of the type any has become a map on its way through JSON. Give the field the type Request")
+		case []byte:
+			text = string(inner)
 		}
 	}
 	if !strings.HasPrefix(text, requestPrefix) {
@@ -602,13 +610,174 @@ func requestText(command reflect.Value) string {
 	return text
 }
 
-// ---- Time ----
+// ---- How values of the program are encoded. ----
 
-// wakeEvery is how late a message may leave after a timer has ended. Go does not tell when its next timer ends, so the node asks the
-// bench for a turn this often.
-const wakeEvery = 10 * time.Millisecond
+// gobsByPath has the values in interfaces whose types JSON would lose. A path is like ".Entries.3.Command".
+type gobsByPath map[string][]byte
 
-const noRaceDetector = "This run was without Go's race detector. Adrift uses it if you give it the .go file, and this machine has a C compiler."
+// encode returns the JSON of a value of the program, and warns of what this leaves out.
+func (n *Node) encode(value any) (json.RawMessage, gobsByPath) {
+	encoded := mustEncode(value)
+	if !n.inspect(reflect.TypeOf(value)) {
+		return encoded, nil
+	}
+	var gobs gobsByPath
+	visitInterfaces(reflect.ValueOf(value), "", false, func(path string, slot reflect.Value) {
+		switch inner := slot.Interface(); inner.(type) {
+		case nil, bool, float64, string, []any, map[string]any:
+		default:
+			var buffer bytes.Buffer
+			if err := gob.NewEncoder(&buffer).Encode(&inner); err != nil {
+				n.warnOnce(fmt.Sprintf("A %T in an interface arrives without its type. Register it with gob.Register (%v).", inner, err))
+				return
+			}
+			if gobs == nil {
+				gobs = gobsByPath{}
+			}
+			gobs[path] = buffer.Bytes()
+		}
+	})
+	return encoded, gobs
+}
+
+// decodeWithGobs is the inverse of encode.
+func decodeWithGobs(encoded []byte, gobs gobsByPath, pointer any) {
+	if gobs == nil {
+		mustDecode(encoded, pointer)
+		return
+	}
+	// JSON skips an interface that has methods, and reports that as a wrong type.
+	if err := json.Unmarshal(encoded, pointer); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
+		panic(err)
+	}
+	visitInterfaces(reflect.ValueOf(pointer), "", true, func(path string, slot reflect.Value) {
+		if gobs[path] == nil {
+			return
+		}
+		var inner any
+		if err := gob.NewDecoder(bytes.NewReader(gobs[path])).Decode(&inner); err != nil {
+			panic(err)
+		}
+		slot.Set(reflect.ValueOf(inner))
+	})
+}
+
+// visitInterfaces calls visit with each interface that JSON sends of a value, but not with those within them.
+func visitInterfaces(value reflect.Value, path string, mayChange bool, visit func(path string, slot reflect.Value)) {
+	switch value.Kind() {
+	case reflect.Interface:
+		visit(path, value)
+	case reflect.Pointer:
+		visitInterfaces(value.Elem(), path, mayChange, visit)
+	case reflect.Struct:
+		for _, field := range sentFieldsOf(value.Type()) {
+			visitInterfaces(value.Field(field.Index[0]), path+"."+field.Name, mayChange, visit)
+		}
+	case reflect.Slice, reflect.Array:
+		if value.Type().Elem().Kind() == reflect.Uint8 {
+			return
+		}
+		for at := range value.Len() {
+			visitInterfaces(value.Index(at), path+"."+strconv.Itoa(at), mayChange, visit)
+		}
+	case reflect.Map:
+		for _, key := range value.MapKeys() {
+			// An element of a map cannot be changed in place.
+			element := reflect.New(value.Type().Elem()).Elem()
+			element.Set(value.MapIndex(key))
+			visitInterfaces(element, fmt.Sprintf("%s.%q", path, fmt.Sprint(key)), mayChange, visit)
+			if mayChange {
+				value.SetMapIndex(key, element)
+			}
+		}
+	}
+}
+
+// readAgain reads the slices and maps in the arguments of a call, so that the race detector notices if they have changed meanwhile.
+func readAgain(value reflect.Value) {
+	switch value.Kind() {
+	case reflect.Pointer, reflect.Interface:
+		readAgain(value.Elem())
+	case reflect.Struct:
+		for at := range value.NumField() {
+			if isSentField(value.Type().Field(at)) {
+				readAgain(value.Field(at))
+			}
+		}
+	case reflect.Slice:
+		if value.Len() > 0 {
+			reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value)
+		}
+	case reflect.Map:
+		value.MapKeys()
+	}
+}
+
+func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
+	if encodesItself(kind) {
+		return nil
+	}
+	for at := range kind.NumField() {
+		if field := kind.Field(at); isSentField(field) {
+			fields = append(fields, field)
+		}
+	}
+	return fields
+}
+
+func isSentField(field reflect.StructField) bool {
+	return (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-"
+}
+
+func encodesItself(kind reflect.Type) bool {
+	return reflect.PointerTo(kind).Implements(reflect.TypeFor[json.Marshaler]())
+}
+
+// checkedTypes has the result of inspect for each type.
+var checkedTypes sync.Map
+
+// inspect warns of the fields that JSON leaves out, and returns whether a type contains an interface.
+func (n *Node) inspect(kind reflect.Type) (hasInterface bool) {
+	if kind == nil {
+		return false
+	}
+	// A type that contains itself counts as one with an interface, which only costs time.
+	if known, isChecked := checkedTypes.LoadOrStore(kind, true); isChecked {
+		return known.(bool)
+	}
+	switch kind.Kind() {
+	case reflect.Interface:
+		hasInterface = true
+	case reflect.Pointer, reflect.Slice, reflect.Array, reflect.Map:
+		hasInterface = n.inspect(kind.Elem())
+	case reflect.Struct:
+		for at := 0; at < kind.NumField() && !encodesItself(kind); at++ {
+			if field := kind.Field(at); field.IsExported() || field.Anonymous {
+				hasInterface = n.inspect(field.Type) || hasInterface
+			} else {
+				n.warnOnce(fmt.Sprintf("The field %s of %v is neither sent nor saved, because it begins with a small letter.", field.Name, kind))
+			}
+		}
+	}
+	checkedTypes.Store(kind, hasInterface)
+	return hasInterface
+}
+
+func mustEncode(value any) []byte {
+	encoded, err := json.Marshal(value)
+	if err != nil {
+		panic(err)
+	}
+	return encoded
+}
+
+func mustDecode(encoded []byte, value any) {
+	if err := json.Unmarshal(encoded, value); err != nil {
+		panic(err)
+	}
+}
+
+// ---- The link to the bench. ----
 
 // stdio is the link to the bench: one message on each line.
 type stdio struct {
@@ -616,7 +785,7 @@ type stdio struct {
 	output *os.File
 }
 
-var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},"at":`)
+var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},`)
 
 // receive ends the process when its input ends.
 func (link stdio) receive() ([]byte, incoming) {
@@ -627,15 +796,22 @@ func (link stdio) receive() ([]byte, incoming) {
 	var message incoming
 	// Most lines are wakes, and the race detector makes JSON slow.
 	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
-		if at, err := strconv.ParseInt(string(bytes.TrimRight(rest, "}\r\n")), 10, 64); err == nil {
-			return line, incoming{Src: "bench", At: at}
-		}
+		return line, incoming{Src: "bench", At: numberAfter(rest, `"at":`), DelayMsMax: numberAfter(rest, `"delay_max":`)}
 	}
 	// A client's request may use the name of one of these fields for another type.
 	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
 		panic(err)
 	}
 	return line, message
+}
+
+// numberAfter returns 0 if the name is missing.
+func numberAfter(fields []byte, name string) (number int64) {
+	_, rest, _ := bytes.Cut(fields, []byte(name))
+	for ; len(rest) > 0 && '0' <= rest[0] && rest[0] <= '9'; rest = rest[1:] {
+		number = 10*number + int64(rest[0]-'0')
+	}
+	return number
 }
 
 func (link stdio) write(src string, messages ...outgoing) {
@@ -650,92 +826,6 @@ func (link stdio) write(src string, messages ...outgoing) {
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
 	}
-}
-
-// runInVirtualTime runs the program in a bubble of testing/synctest. A bubble has its own clock, which moves only when all of its
-// goroutines wait. This function makes it follow the bench's clock.
-func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
-	// Before start, whose failure the bench would otherwise take for a refusal of turns.
-	link.write(n.ID, outgoing{first.Src, map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true}})
-	go watchTurns(link, n.ID)
-	bubble := func(*testing.T) {
-		origin := time.Now().Add(-time.Duration(first.At) * time.Millisecond)
-		spawner := n.startSpawner(start)
-		// Waits until all goroutines are blocked, and then reports the state in which they have left the node.
-		settle := func() {
-			synctest.Wait()
-			spawner.put(nil)
-			synctest.Wait()
-		}
-		if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
-			n.addCaveat(noRaceDetector)
-		}
-		for message := first; ; {
-			settle()
-			link.write(n.ID, n.takeTurn(message.At+wakeEvery.Milliseconds())...)
-			turnPhases.Add(1)
-
-			var line []byte
-			line, message = link.receive()
-			turnPhases.Add(1)
-			delay := time.Until(origin.Add(time.Duration(message.At) * time.Millisecond))
-			time.Sleep(delay)
-			if message.Src == "bench" {
-				continue
-			}
-			if delay > 0 {
-				settle()
-			}
-			if message.Body.InReplyTo != 0 {
-				n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
-			} else {
-				spawner.put(line)
-			}
-		}
-	}
-	// Only a test can enter a bubble. The program's own arguments are not for that test.
-	arguments := os.Args
-	os.Args = arguments[:1]
-	test := func(t *testing.T) {
-		os.Args = arguments
-		synctest.Test(t, bubble)
-	}
-	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "node", F: test}}, nil, nil)
-}
-
-// startSpawner runs start, and then a new goroutine for each line in the mailbox. An empty line stands for a report.
-func (n *Node) startSpawner(start func(*Node)) *mailbox {
-	box := n.newMailbox()
-	var hasStarted atomic.Bool
-	go func() {
-		start(n)
-		hasStarted.Store(true)
-		for {
-			if line := box.take(); len(line) == 0 {
-				go n.observeRaft()
-			} else {
-				go n.handle(line)
-			}
-		}
-	}()
-	synctest.Wait()
-	if !hasStarted.Load() {
-		die("the start function waits, but must return at once. Run its loop or its calls in a goroutine.", describeAll(only(allGoroutines(), goroutine.isOwn)))
-	}
-	return box
-}
-
-// takeTurn returns all that a turn has produced.
-func (n *Node) takeTurn(wakeMs int64) []outgoing {
-	messages := n.takeOutbox()
-	// The order of goroutines that talk to different peers then does not change the run.
-	slices.SortStableFunc(messages, func(one, other outgoing) int { return cmp.Compare(one.dest, other.dest) })
-	reports, saved := n.takeState()
-	turn := `{"type":"turn","wake":` + strconv.FormatInt(wakeMs, 10)
-	if saved != nil {
-		turn += `,"save":` + string(saved)
-	}
-	return slices.Concat(reports, messages, []outgoing{{"bench", json.RawMessage(turn + "}")}})
 }
 
 func (n *Node) takeOutbox() (messages []outgoing) {
@@ -757,46 +847,6 @@ func (n *Node) takeState() (reports []outgoing, saved json.RawMessage) {
 	}
 	n.reports, n.isSaving = nil, false
 	return reports, saved
-}
-
-func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
-	if n.hasBench {
-		go watchLocks()
-	}
-	n.hasOutput = make(chan struct{}, 1)
-	start(n)
-	link.write(n.ID, outgoing{first.Src, rpcBody{Type: "init_ok", InReplyTo: first.Body.MsgID}})
-	go n.keepWriting(link)
-	for {
-		if line, message := link.receive(); message.Body.InReplyTo != 0 {
-			n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
-		} else {
-			go n.handle(line)
-		}
-	}
-}
-
-// keepWriting sends each message after the saved state and the reports on which it may depend.
-func (n *Node) keepWriting(link stdio) {
-	ticks := time.Tick(wakeEvery)
-	for {
-		messages := n.takeOutbox()
-		if n.hasBench {
-			n.observeRaft()
-			reports, saved := n.takeState()
-			messages = append(reports, messages...)
-			if saved != nil {
-				messages = slices.Insert(messages, 0, outgoing{"bench", map[string]any{"type": "save", "state": saved}})
-			}
-		}
-		if len(messages) > 0 {
-			link.write(n.ID, messages...)
-		}
-		select {
-		case <-n.hasOutput:
-		case <-ticks:
-		}
-	}
 }
 
 // A mailbox passes one line at a time to one goroutine.
@@ -845,35 +895,260 @@ func (box *mailbox) take() []byte {
 	return line
 }
 
-// ---- The watchdog ----
+// ---- Virtual time: the node acts in turns. ----
+
+// wakeEvery is how late a message may leave after a timer has ended. Go does not tell when its next timer ends, so the node asks the
+// bench for a turn this often.
+const wakeEvery = 10 * time.Millisecond
+
+const noRaceDetector = "This run was without Go's race detector. Adrift uses it if you give it the .go file, and this machine has a C compiler."
+
+// adriftScheduler delays goroutines, and has locks whose waits do not stop the clock. Adrift sets it when it builds the program.
+var adriftScheduler interface {
+	Begin(seed uint64)
+	AllowDelays(turn, msMax int64)
+	NoteChange()
+	ResumeOne() bool
+	ReportDelays(report func(id int, place, before string, isOver bool)) (isDelaying bool)
+	ReportWaits(durationMin time.Duration, report func(waiter, holder, file string, line int))
+} = withoutScheduler{}
+
+type withoutScheduler struct{}
+
+func (withoutScheduler) Begin(uint64)                                                 {}
+func (withoutScheduler) AllowDelays(int64, int64)                                     {}
+func (withoutScheduler) NoteChange()                                                  {}
+func (withoutScheduler) ResumeOne() bool                                              { return false }
+func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool            { return false }
+func (withoutScheduler) ReportWaits(time.Duration, func(string, string, string, int)) {}
+
+// runInVirtualTime runs the program in a bubble of testing/synctest. A bubble has its own clock, which moves only when all of its
+// goroutines wait.
+func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
+	// Before start, whose failure the bench would otherwise take for a refusal of turns.
+	answer := map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true}
+	answer["delays"] = adriftScheduler != withoutScheduler{}
+	link.write(n.ID, outgoing{first.Src, answer})
+	go watchTurns(link, n.ID)
+	if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
+		n.addCaveat(noRaceDetector)
+	}
+	// Only a test can enter a bubble. The program's own arguments are not for that test.
+	arguments := os.Args
+	os.Args = arguments[:1]
+	test := func(t *testing.T) {
+		os.Args = arguments
+		synctest.Test(t, func(*testing.T) { (&turnTaker{Node: n}).run(link, first, start) })
+	}
+	testing.Main(func(_, _ string) (bool, error) { return true, nil }, []testing.InternalTest{{Name: "node", F: test}}, nil, nil)
+}
+
+// A turnTaker makes the bubble's clock follow that of the bench. It is the bubble's main goroutine.
+type turnTaker struct {
+	*Node
+	handling, observing *mailbox
+	isObserving         atomic.Bool // whether the function of Watch has begun and not returned
+
+	turn       int64
+	delayMsMax int64 // 0 if no delay may begin in this turn
+	isDelaying bool  // whether a goroutine was delayed when the last turn ended
+	// Since when messages have waited for a report. Zero if none waits.
+	heldSince time.Time
+	locks     lockWatch
+}
+
+func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
+	// Every bubble's clock begins at the same instant, which stands for the start of the run. Machines differ by a few nanoseconds,
+	// and a process takes up to a millisecond to start, so a seed from the clock differs between nodes and between runs.
+	origin := time.Now().Add(time.Duration(slices.Index(t.IDs, t.ID)))
+	clockAt := func(message incoming) time.Time { return origin.Add(time.Duration(message.At) * time.Millisecond) }
+	time.Sleep(time.Until(clockAt(first)) + time.Duration(1+t.seed%999)*time.Microsecond)
+	adriftScheduler.Begin(t.seed)
+	t.startProgram(start)
+	t.settle()
+	for message := first; ; {
+		link.write(t.ID, t.endTurn(message.At+wakeEvery.Milliseconds())...)
+		turnPhases.Add(1)
+		var line []byte
+		line, message = link.receive()
+		turnPhases.Add(1)
+
+		t.beginTurn(message.DelayMsMax)
+		if elapsed := time.Until(clockAt(message)); elapsed > 0 {
+			time.Sleep(elapsed)
+			t.settle()
+		}
+		if message.Src != "bench" {
+			t.deliver(message, line)
+			t.settle()
+		}
+		// After the message, which so arrives within the delay.
+		for adriftScheduler.ResumeOne() {
+			t.settle()
+		}
+	}
+}
+
+// startProgram runs start, and the goroutines that wait for work. The main goroutine must not start handlers itself: the race
+// detector would order them after all that it has waited for.
+func (t *turnTaker) startProgram(start func(*Node)) {
+	t.handling, t.observing = t.newMailbox(), t.newMailbox()
+	var hasStarted atomic.Bool
+	go func() {
+		start(t.Node)
+		hasStarted.Store(true)
+		go func() {
+			for {
+				t.observing.take()
+				t.isObserving.Store(true)
+				t.observeRaft()
+				t.isObserving.Store(false)
+			}
+		}()
+		for {
+			go t.handle(t.handling.take())
+		}
+	}()
+	synctest.Wait()
+	if !hasStarted.Load() {
+		die("the start function waits, but must return at once. Run its loop or its calls in a goroutine.", describeAll(only(allGoroutines(), goroutine.isOwn)))
+	}
+}
+
+// beginTurn allows no delay while a lock or a report is overdue, so that delays do not add up without end.
+func (t *turnTaker) beginTurn(delayMsMax int64) {
+	t.turn++
+	t.delayMsMax = delayMsMax
+	if !t.heldSince.IsZero() || t.locks.isOverdue {
+		t.delayMsMax = 0
+	}
+	adriftScheduler.AllowDelays(t.turn, t.delayMsMax)
+}
+
+func (t *turnTaker) deliver(message incoming, line []byte) {
+	if message.Body.InReplyTo != 0 {
+		t.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+	} else {
+		t.handling.put(line)
+	}
+}
+
+// settle waits until all goroutines are blocked, and then has the state reported in which they have left the node.
+func (t *turnTaker) settle() {
+	synctest.Wait()
+	if t.observe != nil && !t.isObserving.Load() {
+		adriftScheduler.AllowDelays(t.turn, 0)
+		t.observing.put(nil)
+		synctest.Wait()
+		adriftScheduler.AllowDelays(t.turn, t.delayMsMax)
+	}
+	if t.takeChange() {
+		adriftScheduler.NoteChange()
+	}
+}
+
+// endTurn returns all that a turn has produced.
+func (t *turnTaker) endTurn(wakeMs int64) (lines []outgoing) {
+	t.isDelaying = adriftScheduler.ReportDelays(func(id int, place, before string, isOver bool) {
+		lines = append(lines, outgoing{"bench", delayLine{"delay", id, place, before, isOver}})
+	})
+	t.locks.check(t)
+	reports, saved := t.takeState()
+	turn := `{"type":"turn","wake":` + strconv.FormatInt(wakeMs, 10)
+	if t.isDelaying || t.isObserving.Load() {
+		turn += `,"awaits":true`
+	}
+	if saved != nil {
+		turn += `,"save":` + string(saved)
+	}
+	return slices.Concat(lines, reports, t.takeReported(), []outgoing{{"bench", json.RawMessage(turn + "}")}})
+}
+
+type delayLine struct {
+	Type   string `json:"type"`
+	ID     int    `json:"id"`
+	Place  string `json:"place"`
+	Before string `json:"before"`
+	IsOver bool   `json:"over"`
+}
+
+// takeReported holds messages back while they may depend on a change that is not reported yet. That is so while the function of Watch
+// waits. Without Watch, a delay may have come between a change and its report.
+func (t *turnTaker) takeReported() []outgoing {
+	messages := t.takeOutbox()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	if !t.isObserving.Load() && !(t.observe == nil && t.reported.isKnown && t.isDelaying) {
+		t.heldSince = time.Time{}
+		// The order of goroutines that send to different peers then does not change the run.
+		slices.SortStableFunc(messages, func(one, other outgoing) int { return cmp.Compare(one.dest, other.dest) })
+		return messages
+	}
+	t.outbox = only(messages, func(each outgoing) bool { return each.dest != "bench" })
+	if len(t.outbox) > 0 && t.heldSince.IsZero() {
+		t.heldSince = time.Now()
+	}
+	return only(messages, func(each outgoing) bool { return each.dest == "bench" })
+}
+
+// ---- Real time. ----
+
+func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
+	if n.hasBench {
+		go watchLocks()
+	}
+	n.hasOutput = make(chan struct{}, 1)
+	start(n)
+	link.write(n.ID, outgoing{first.Src, rpcBody{Type: "init_ok", InReplyTo: first.Body.MsgID}})
+	go n.keepWriting(link)
+	for {
+		if line, message := link.receive(); message.Body.InReplyTo != 0 {
+			n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+		} else {
+			go n.handle(line)
+		}
+	}
+}
+
+// keepWriting sends each message after the saved state and the reports on which it may depend.
+func (n *Node) keepWriting(link stdio) {
+	ticks := time.Tick(wakeEvery)
+	for {
+		messages := n.takeOutbox()
+		if n.hasBench {
+			n.observeRaft()
+			reports, saved := n.takeState()
+			messages = append(reports, messages...)
+			if saved != nil {
+				messages = slices.Insert(messages, 0, outgoing{"bench", map[string]any{"type": "save", "state": saved}})
+			}
+		}
+		if len(messages) > 0 {
+			link.write(n.ID, messages...)
+		}
+		select {
+		case <-n.hasOutput:
+		case <-ticks:
+		}
+	}
+}
+
+// ---- The watchdog, which finds a deadlock, or a reason to change to real time. It decides by the states of goroutines, never by the source. ----
 
 var (
 	turnPhases       atomic.Int64 // even during a turn, and odd between two
 	finishedHandlers atomic.Int64
 )
 
-// A goroutine is an entry of Go's dump of all stacks.
-type goroutine struct {
-	id, state string
-	places    []place // the program's own lines, the innermost call first
-	isInCall  bool
-}
-
-type place struct {
-	file string
-	line int
-}
-
-func (at place) String() string {
-	return fmt.Sprintf("%s:%d", filepath.Base(at.file), at.line)
-}
+// stuckAfter is how long a lock must have stood still to count as a deadlock.
+const stuckAfter = 10 * time.Second
 
 // watchTurns runs outside the bubble. A bubble's clock stops for ever if a goroutine waits for anything but time and other
-// goroutines of the bubble, and that includes a lock. A failure rests on the goroutines' states, never on how long a turn takes.
+// goroutines of the bubble, and that includes Go's own locks.
 func watchTurns(link stdio, id string) {
 	const busyChecksMax = 60
-	changeToRealTime := func(format string, at place) {
-		link.write(id, outgoing{"bench", map[string]any{"type": "turns", "obstacle": fmt.Sprintf(format, at)}})
+	changeToRealTime := func(format string, values ...any) {
+		link.write(id, outgoing{"bench", map[string]any{"type": "turns", "obstacle": fmt.Sprintf(format, values...)}})
 		select {}
 	}
 	phase, checks := int64(-1), 0
@@ -892,75 +1167,126 @@ func watchTurns(link stdio, id string) {
 			}
 		} else if outside := only(own, goroutine.waitsOutside); len(outside) > 0 {
 			changeToRealTime("the program waits at %v for a socket, or for a channel that it has made before Run", outside[0].places[0])
-		} else if slices.ContainsFunc(all, goroutine.waitsForLock) {
-			if sleepers := only(own, goroutine.sleepsWithLock); len(sleepers) > 0 {
-				changeToRealTime("the program sleeps at %v while it holds a lock", sleepers[0].places[0])
+		} else if slices.ContainsFunc(all, goroutine.waitsForLockOfGo) {
+			obstacle := "a goroutine waits while it holds a lock, in code that Adrift has not built from its source"
+			if waiting := only(own, goroutine.waitsForLockOfGo); len(waiting) > 0 {
+				obstacle += fmt.Sprintf(", and another needs that lock at %v", waiting[0].places[0])
 			}
-			if waiting := holdersAwaitingTime(own); len(waiting) > 0 {
-				changeToRealTime("the program holds a lock while it waits at %v for a timer, or for a goroutine that sleeps", waiting[0].places[0])
-			}
-			dieOfDeadlock(own)
+			changeToRealTime("%s", obstacle)
 		}
 	}
 }
 
-// holdersAwaitingTime guesses which goroutines hold a lock while they wait for a channel that the clock will serve. They are in no
-// deadlock, although a bubble's clock cannot move on.
-func holdersAwaitingTime(own []goroutine) []goroutine {
-	hasSleepingPartner := slices.ContainsFunc(own, func(each goroutine) bool {
-		return each.isIn("sleep") && slices.ContainsFunc(each.places, usesChannel)
-	})
-	return only(own, func(each goroutine) bool {
-		if !each.isIn("chan", "select") || !each.holdsLock() {
-			return false
+// A lockWatch finds a deadlock among the scheduler's locks, whose holders are known.
+type lockWatch struct {
+	isOverdue bool // whether a goroutine waits for a holder that has stood still for a second
+	nextCheck time.Time
+}
+
+// check runs at the end of each turn. The dump of all stacks is slow, so it looks at those only when a lock has stood still.
+func (w *lockWatch) check(t *turnTaker) {
+	const heldMax, checkEvery = 100 * time.Millisecond, time.Second
+	w.isOverdue = false
+	adriftScheduler.ReportWaits(time.Second, func(string, string, string, int) { w.isOverdue = true })
+	isHeld := !t.heldSince.IsZero() && time.Since(t.heldSince) >= heldMax
+	if t.isDelaying || !w.isOverdue && !isHeld || time.Now().Before(w.nextCheck) {
+		return
+	}
+	w.nextCheck = time.Now().Add(checkEvery)
+	all := allGoroutines()
+	for _, wait := range lockWaitsAmong(all, 0) {
+		if wait.waiter.isObserver && wait.holder.isInCall {
+			die("a goroutine holds a lock during a call, so all that need the lock must wait for the network. Unlock before the call.", wait.describe())
 		}
-		_, rest := functionAround(each.places[0])
-		return hasSleepingPartner || !each.isIn("chan send") && timerChannel.MatchString(rest)
+	}
+	stuck := lockWaitsAmong(all, stuckAfter)
+	if slices.ContainsFunc(stuck, func(wait lockWait) bool { return wait.isEndless(stuck, len(stuck)) }) {
+		dieOfDeadlock(stuck)
+	}
+	for _, wait := range lockWaitsAmong(all, heldMax) {
+		if wait.holder.isOwn() && (wait.waiter.isObserver && isHeld || w.isOverdue) {
+			t.warnOnce(fmt.Sprintf("A goroutine holds up its node: it %s", wait.holder.describe()))
+		}
+	}
+}
+
+// A lockWait is a goroutine that waits for a lock, and one that holds it. If that has ended, it has only its lock.
+type lockWait struct {
+	waiter, holder goroutine
+}
+
+func lockWaitsAmong(all []goroutine, stillFor time.Duration) (waits []lockWait) {
+	find := func(id string) goroutine {
+		if at := slices.IndexFunc(all, func(each goroutine) bool { return each.id == id }); at >= 0 {
+			return all[at]
+		}
+		return goroutine{}
+	}
+	adriftScheduler.ReportWaits(stillFor, func(waiter, holder, file string, line int) {
+		wait := lockWait{find(waiter), find(holder)}
+		wait.holder.lock = place{file, line}
+		waits = append(waits, wait)
+	})
+	return waits
+}
+
+// isEndless follows holders that wait for further locks. A sleep and a call end by themselves.
+func (wait lockWait) isEndless(stuck []lockWait, stepsLeft int) bool {
+	if !wait.holder.waitsForLock() {
+		return !wait.holder.isInCall && !wait.holder.isIn("sleep")
+	}
+	return stepsLeft == 0 || slices.ContainsFunc(stuck, func(next lockWait) bool {
+		return next.waiter.id == wait.holder.id && next.isEndless(stuck, stepsLeft-1)
 	})
 }
 
-// usesChannel tells whether the function around a place sends or receives, perhaps by a range loop around that place.
-func usesChannel(at place) bool {
-	before, rest := functionAround(at)
-	return strings.Contains(before+rest, "<-") || rangeOfValues.MatchString(before)
+func (wait lockWait) describe() []string {
+	return describeAll(only([]goroutine{wait.holder, wait.waiter}, goroutine.isOwn))
 }
 
-// watchLocks finds a deadlock in real time: one goroutine waits for a lock for ten seconds, in which no handler returns.
+func dieOfDeadlock(waits []lockWait) {
+	var holders, waiters []goroutine
+	var returns []string
+	for _, wait := range waits {
+		waiters = append(waiters, wait.waiter)
+		if wait.holder.id != "" {
+			holders = append(holders, wait.holder)
+		} else {
+			returns = append(returns, returnsThatKeep(wait.holder.lock)...)
+		}
+	}
+	involved := describeAll(only(slices.Concat(holders, waiters), goroutine.isOwn))
+	switch {
+	case len(returns) > 0:
+		die("deadlock: a lock is never released. Is an Unlock missing?", slices.Concat(returns, involved))
+	case slices.ContainsFunc(waits, func(wait lockWait) bool { return wait.holder.id == wait.waiter.id }):
+		die("deadlock: a goroutine waits for a lock that it holds. Go's locks cannot be taken twice.", involved)
+	case len(only(holders, goroutine.waitsForLock)) == len(holders):
+		die("deadlock: goroutines hold locks, and wait for each other's. Always take locks in the same order.", involved)
+	default:
+		die("deadlock: a goroutine waits while it holds a lock that others need. Unlock before it waits.", involved)
+	}
+}
+
+// watchLocks finds a deadlock in real time, where the holders of locks are unknown: a handler or the function of Watch waits for
+// a lock at every check for ten seconds, in which none of those returns.
 func watchLocks() {
-	const checksMax = 10
-	finished, checks := int64(0), map[string]int{}
+	finished, checks := int64(0), map[string]time.Duration{}
 	for range time.Tick(time.Second) {
-		all, earlier := allGoroutines(), checks
-		checks = map[string]int{}
-		if now := finishedHandlers.Load(); now != finished || slices.ContainsFunc(all, goroutine.sleepsWithLock) {
+		earlier := checks
+		checks = map[string]time.Duration{}
+		if now := finishedHandlers.Load(); now != finished {
 			finished = now
 			continue
 		}
-		for _, each := range all {
-			if !each.waitsForLock() {
-				continue
-			}
-			if checks[each.id] = earlier[each.id] + 1; checks[each.id] == checksMax {
-				dieOfDeadlock(only(all, goroutine.isOwn))
+		all := allGoroutines()
+		for _, each := range only(all, goroutine.waitsForLock) {
+			if checks[each.id] = earlier[each.id] + time.Second; checks[each.id] == stuckAfter && (each.isHandler || each.isObserver) {
+				own := only(all, goroutine.isOwn)
+				involved := describeAll(slices.Concat(only(own, goroutine.waitsForLock), own))
+				die("deadlock: a lock is never released. Is an Unlock missing, or does a goroutine wait while it holds the lock?", involved)
 			}
 		}
-	}
-}
-
-func dieOfDeadlock(own []goroutine) {
-	holders := only(own, goroutine.holdsLock)
-	involved := describeAll(slices.Concat(holders, only(own, goroutine.waitsForLock)))
-	switch returns := returnsWithLock(own); {
-	case slices.ContainsFunc(holders, func(each goroutine) bool { return each.isInCall }):
-		die("a goroutine holds a lock during a call, so all that need the lock must wait for the network. Unlock before the call.", involved)
-	case slices.ContainsFunc(holders, goroutine.waitsForLock):
-		die("deadlock: a goroutine that holds a lock waits for a lock. Go's locks cannot be taken twice.", involved)
-	case len(holders) > 0:
-		die("deadlock: a goroutine waits while it holds a lock that others need. Unlock before it waits.", involved)
-	case len(returns) > 0:
-		die("deadlock: a lock is never released. Is an Unlock missing?", slices.Concat(returns, involved))
-	default:
-		die("deadlock: a lock is never released. Is an Unlock missing, or does a goroutine wait while it holds the lock?", slices.Concat(involved, describeAll(own)))
 	}
 }
 
@@ -968,12 +1294,34 @@ func dieOfDeadlock(own []goroutine) {
 func die(problem string, sentences []string) {
 	const sentencesMax = 5
 	fmt.Fprintf(os.Stderr, "fatal error: %s\n", problem)
-	for at, sentence := range sentences[:min(len(sentences), sentencesMax)] {
-		if slices.Index(sentences, sentence) == at {
+	var printed []string
+	for _, sentence := range sentences {
+		if len(printed) < sentencesMax && !slices.Contains(printed, sentence) {
+			printed = append(printed, sentence)
 			fmt.Fprintf(os.Stderr, "  %s\n", sentence)
 		}
 	}
 	os.Exit(2)
+}
+
+// ---- Go's dump of all stacks, and its goroutines in words. ----
+
+// A goroutine is an entry of Go's dump of all stacks.
+type goroutine struct {
+	id, state string
+	places    []place // the program's own lines, the innermost call first
+	lock      place   // where it has taken a lock that it holds, if that is known
+
+	isInCall, isInQueue, isHandler, isObserver bool
+}
+
+type place struct {
+	file string
+	line int
+}
+
+func (at place) String() string {
+	return fmt.Sprintf("%s:%d", filepath.Base(at.file), at.line)
 }
 
 // describeAll leaves out a goroutine that does the same as an earlier one.
@@ -993,8 +1341,8 @@ func (g goroutine) describe() string {
 	for _, caller := range g.places[1:min(3, len(g.places))] {
 		text += fmt.Sprintf(", called from %v", caller)
 	}
-	if lock, ok := g.lockPlace(); ok {
-		text += fmt.Sprintf(", and has held a lock since %v", lock)
+	if g.lock.line > 0 {
+		text += fmt.Sprintf(", and has held a lock since %v", g.lock)
 	}
 	return text + "."
 }
@@ -1022,8 +1370,9 @@ func (g goroutine) isIn(states ...string) bool {
 	return slices.ContainsFunc(states, func(state string) bool { return strings.HasPrefix(g.state, state) })
 }
 
-func (g goroutine) isOwn() bool        { return len(g.places) > 0 }
-func (g goroutine) waitsForLock() bool { return g.isIn("sync.Mutex", "sync.RWMutex") }
+func (g goroutine) isOwn() bool            { return len(g.places) > 0 }
+func (g goroutine) waitsForLock() bool     { return g.isInQueue || g.waitsForLockOfGo() }
+func (g goroutine) waitsForLockOfGo() bool { return g.isIn("sync.Mutex", "sync.RWMutex") }
 func (g goroutine) isActive() bool {
 	return g.isIn("running", "runnable", "syscall", "preempted", "copystack", "GC assist", "semacquire")
 }
@@ -1033,128 +1382,35 @@ func (g goroutine) waitsOutside() bool {
 	return strings.Contains(g.state, "synctest") && !strings.Contains(g.state, "durable") && !g.waitsForLock()
 }
 
-func (g goroutine) sleepsWithLock() bool { return g.isIn("sleep") && g.holdsLock() }
-
-func (g goroutine) holdsLock() bool {
-	_, ok := g.lockPlace()
-	return ok
-}
-
-// lockPlace guesses where a goroutine has taken a lock that it still holds, since Go's locks have no owner.
-func (g goroutine) lockPlace() (place, bool) {
-	// A condition variable gives the lock up.
-	if g.isIn("sync.Cond") && !g.isInCall {
-		return place{}, false
-	}
-	for _, at := range g.places {
-		if line, _ := lockBefore(linesOf(at.file), at.line); line > 0 {
-			return place{at.file, line}, true
-		}
-	}
-	return place{}, false
-}
-
-// returnsWithLock describes each return that seems to keep a lock, in the files that these goroutines are in.
-func returnsWithLock(own []goroutine) (sentences []string) {
-	var files []string
-	for _, each := range own {
-		for _, at := range each.places {
-			files = append(files, at.file)
-		}
-	}
-	slices.Sort(files)
-	for _, file := range slices.Compact(files) {
-		lines := linesOf(file)
-		for at, line := range lines {
-			if !returnStatement.MatchString(line) {
-				continue
-			}
-			if lock, isDeferred := lockBefore(lines, at+1); lock > 0 && !isDeferred {
-				sentences = append(sentences, fmt.Sprintf("The return at %v keeps the lock of %v.", place{file, at + 1}, place{file, lock}))
-			}
-		}
-	}
-	return sentences
-}
-
-var (
-	lockCall        = regexp.MustCompile(`^\s*(defer )?[\w.]+\.R?(Lock|Unlock)\(\)`)
-	returnStatement = regexp.MustCompile(`^\s*return\b`)
-	timerChannel    = regexp.MustCompile(`<-\s*(time\.After\(|[\w.]+\.(C\b|Done\(\)))`)
-	rangeOfValues   = regexp.MustCompile(`\bfor (\w+ := )?range\b`)
-)
-
-// lockBefore reads a function upwards from a line, and skips the blocks that have ended. It returns the line of a Lock that no
-// Unlock follows, or 0, and whether an Unlock is deferred.
-func lockBefore(lines []string, from int) (lock int, isDeferred bool) {
-	if from > len(lines) {
-		return 0, false
-	}
-	depth := indentOf(lines[from-1])
-	for number := from - 1; number > 0; number-- {
-		line := lines[number-1]
-		if strings.TrimSpace(line) == "" || indentOf(line) > depth {
-			continue
-		}
-		if indentOf(line) < depth && beginsFunction(line) {
-			break
-		}
-		depth = indentOf(line)
-		switch call := lockCall.FindStringSubmatch(line); {
-		case call == nil:
-		case call[1] != "":
-			isDeferred = true
-		case call[2] == "Lock":
-			return number, isDeferred
-		default:
-			return 0, false
-		}
-	}
-	return 0, false
-}
-
-// functionAround returns the source of the innermost function around a place: the lines before that place, and the rest.
-func functionAround(at place) (before, rest string) {
-	lines := linesOf(at.file)
-	if at.line > len(lines) {
-		return "", ""
-	}
-	first, depth := at.line-1, indentOf(lines[at.line-1])
-	for ; first > 0; first-- {
-		if line := lines[first-1]; strings.TrimSpace(line) != "" && indentOf(line) < depth {
-			if depth = indentOf(line); beginsFunction(line) {
-				break
-			}
-		}
-	}
-	end := at.line
-	for end < len(lines) && (strings.TrimSpace(lines[end]) == "" || indentOf(lines[end]) > depth) {
-		end++
-	}
-	return strings.Join(lines[first:at.line-1], ""), strings.Join(lines[at.line-1:end], "")
-}
-
-func beginsFunction(line string) bool {
-	return strings.Contains(line, "func(") || strings.HasPrefix(line, "func ")
-}
-
-// linesOf returns no lines if the source is not on this machine.
-func linesOf(file string) []string {
-	source, err := os.ReadFile(file)
+// returnsThatKeep guesses from the source where a goroutine that has ended has left its lock behind: at the first return below it
+// with no Unlock in its own block, or in a block around that.
+func returnsThatKeep(lock place) []string {
+	source, err := os.ReadFile(lock.file)
 	if err != nil {
 		// A sandbox shows the program's folder under another path.
-		source, _ = os.ReadFile(filepath.Base(file))
+		source, _ = os.ReadFile(filepath.Base(lock.file))
 	}
-	return slices.Collect(strings.Lines(string(source)))
-}
-
-func indentOf(line string) int {
-	return len(line) - len(strings.TrimLeft(line, " \t"))
+	lines := strings.Split(string(source), "\n")
+	unlockedAt := math.MaxInt // the indent of the block that has unlocked
+	for at := lock.line; at < len(lines) && lines[at] != "}"; at++ {
+		code := strings.TrimLeft(lines[at], " \t")
+		indent := len(lines[at]) - len(code)
+		if indent < unlockedAt && code != "" {
+			unlockedAt = math.MaxInt
+		}
+		if strings.Contains(code, "Unlock()") {
+			unlockedAt = min(unlockedAt, indent)
+		} else if unlockedAt == math.MaxInt && returnStatement.MatchString(code) {
+			return []string{fmt.Sprintf("The return at %v keeps the lock of %v.", place{lock.file, at + 1}, lock)}
+		}
+	}
+	return []string{fmt.Sprintf("The goroutine that took the lock at %v has ended.", lock)}
 }
 
 var (
-	dumpHeading = regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
-	dumpFrame   = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
+	returnStatement = regexp.MustCompile(`^return\b`)
+	dumpHeading     = regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
+	dumpFrame       = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
 )
 
 // allGoroutines returns all but the caller.
@@ -1176,6 +1432,10 @@ func allGoroutines() (all []goroutine) {
 			line, _ := strconv.Atoi(frame[3])
 			if file == libraryFile {
 				each.isInCall = each.isInCall || strings.HasSuffix(function, ".Call")
+				each.isHandler = each.isHandler || strings.HasSuffix(function, ".handle")
+				each.isObserver = each.isObserver || strings.HasSuffix(function, ".observeRaft")
+			} else if strings.Contains(function, "/adrift_scheduler.") {
+				each.isInQueue = each.isInQueue || strings.HasSuffix(function, ".join")
 			} else if !strings.HasPrefix(file, goRoot) || strings.HasPrefix(function, "main.") {
 				each.places = append(each.places, place{file, line})
 			}
@@ -1189,6 +1449,6 @@ func allGoroutines() (all []goroutine) {
 	return all
 }
 
-func only(all []goroutine, test func(goroutine) bool) []goroutine {
-	return slices.DeleteFunc(slices.Clone(all), func(each goroutine) bool { return !test(each) })
+func only[T any](all []T, test func(T) bool) []T {
+	return slices.DeleteFunc(slices.Clone(all), func(each T) bool { return !test(each) })
 }

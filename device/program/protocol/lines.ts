@@ -15,6 +15,14 @@ type Notice =
   | { readonly type: "turns"; readonly obstacle: string; readonly isOfRuntime: true }
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
   | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true | undefined; readonly save?: unknown }
+  /** A goroutine is delayed at a place, or that delay is over. */
+  | {
+      readonly type: "delay";
+      readonly id: number;
+      readonly place: string;
+      readonly before: string;
+      readonly over: boolean;
+    }
   | { readonly type: "caveat"; readonly caveat: string }
   | { readonly type: "save"; readonly state: unknown }
   | { readonly type: "leader"; readonly leads: boolean };
@@ -24,8 +32,8 @@ export type UncheckedLine = { readonly type?: BenchLine["type"] } & { readonly [
 
 type FieldOf<Union> = Union extends unknown ? keyof Union : never;
 
-/** The last fields of a line that begins a turn: how far the wall clock is ahead, and the virtual time, both in ms. */
-export type TurnTimes = { readonly skew?: number; readonly at: number };
+/** The last fields of a line that begins a turn, in ms: the longest delay of a goroutine, how far the wall clock is ahead, and the virtual time. */
+export type TurnTimes = { readonly delay_max?: number; readonly skew?: number; readonly at: number };
 
 /** The body of a turn that the bench begins itself, for a timer or for sockets. */
 export type Wake =

@@ -88,9 +88,12 @@ export class ProcessHost implements Host {
   #hasAnswered = false;
   /** Whether the preload for Node.js keeps its turns. */
   #isPreloaded = false;
-  /** Set if such a turn has timed out while the process was blocked, which need not be an error of the program. */
+  #hasThreads = false;
+  /** What to call at the end of each delay that goes on, by its id. */
+  readonly #delays = new Map<unknown, (() => void) | undefined>();
+  /** Set if a turn of the preload has timed out while the process was blocked, which need not be an error of the program. */
   #isBlocked = false;
-  /** Whether the preload has ended the latest turn with pending operations. */
+  /** Whether the latest turn has ended with pending operations or delayed goroutines. */
   #isAwaiting = false;
   /** Set when the process is left blocked in a system call, until it is killed. */
   #isStopped = false;
@@ -146,7 +149,12 @@ export class ProcessHost implements Host {
     }
     // Time would stand still if a node could answer each wake with another one for the same instant.
     this.#open = { begun, messages: [], wakeMsMin: line === null ? atMs + 1 : 0, length: 0, done };
-    const times: TurnTimes = this.#command.hasWallClock ? { skew: clockMs - atMs, at: atMs } : { at: atMs };
+    const delayMsMax = this.#hasThreads ? (this.#listener.delayMsMax?.() ?? 0) : 0;
+    const times: TurnTimes = {
+      ...(delayMsMax > 0 && { delay_max: delayMsMax }),
+      ...(this.#command.hasWallClock && { skew: clockMs - atMs }),
+      at: atMs,
+    };
     this.#process.send(stringifyExact({ ...(line ?? { src: "bench", dest: id, body: { type: "wake" } }), ...times }));
   }
 
@@ -237,7 +245,8 @@ export class ProcessHost implements Host {
     this.#hasAnswered = true;
     if (!this.#keepsTurns) this.#process.clearLimit();
     this.#listener.onHandshake?.(message);
-    if (this.#keepsTurns && answer["threads"] === true) this.#listener.onThreads?.();
+    this.#hasThreads = this.#keepsTurns && answer["threads"] === true;
+    if (this.#hasThreads) this.#listener.onThreads?.(answer["delays"] === true);
     if (this.#open !== null) this.#open.isReady = answer.type === "init_ok";
     if (answer.type === "init_ok") this.#listener.onReady(this.#start.id);
     else
@@ -257,8 +266,9 @@ export class ProcessHost implements Host {
     if (body.type === "socket" && this.#isPreloaded)
       this.#open?.messages.push({ src: this.#start.id, dest: "bench", body });
     if (body.type === "leader") this.#noteLeader(body);
+    if (body.type === "delay" && this.#hasThreads) this.#noteDelay(body);
     if (body.type !== "turn") return;
-    this.#noteAwaiting(this.#isPreloaded && body.awaits === true);
+    this.#noteAwaiting((this.#isPreloaded || this.#hasThreads) && body.awaits === true);
     const wake: unknown = body.wake ?? null;
     const askedMs = wake instanceof ExactNumber ? Number(wake.text) : wake;
     if (askedMs !== null && typeof askedMs !== "number") {
@@ -295,6 +305,18 @@ export class ProcessHost implements Host {
   #noteAwaiting(isAwaiting: boolean): void {
     if (isAwaiting !== this.#isAwaiting) this.#listener.onAwait?.(this.#start.id, isAwaiting);
     this.#isAwaiting = isAwaiting;
+  }
+
+  #noteDelay({ id, place, before, over }: UncheckedLine): void {
+    if (over === true) {
+      this.#delays.get(id)?.();
+      this.#delays.delete(id);
+      return;
+    }
+    this.#delays.set(
+      id,
+      this.#listener.onDelay?.({ node: this.#start.id, place: String(place), before: String(before) }),
+    );
   }
 
   #noteLeader({ leads }: UncheckedLine): void {

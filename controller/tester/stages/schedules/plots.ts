@@ -7,11 +7,12 @@ import { disorderCase, withDisorder } from "./disorder.ts";
 import { hostileCase } from "./hostile.ts";
 
 /** A number of nodes, a schedule, and more seeds than usual if a certain node must win a race. */
-type Plot = readonly [nodeCount: number, schedule: string, seeds?: number];
+export type Plot = readonly [nodeCount: number, schedule: string, seeds?: number];
 
 type AimedStage = Exclude<StageName, "hostile">;
 
-const usualSeeds = 2;
+/** How many seeds a plot gets unless it asks for more. */
+export const usualSeeds = 2;
 const hostileRuns = { usual: 200, brief: 8 };
 const hostileRunsWithSnapshots = 30;
 const disorderRuns = { hostile: 20, snapshot: 40 };
@@ -172,22 +173,6 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
   ],
 };
 
-/** A blocking call takes only its first reply, and only until its timeout. So the copies of `repeat` cannot make a reply late for it. */
-const plotsForCalls: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
-  // The first reply to a vote arrives in the candidate's next term.
-  replicate: [[3, "cut:A,late:B,wait,cut:B,wait,heal"]],
-  split: [
-    // A deposed leader's calls time out after it has learned of the new term.
-    [3, "cut:A,write:A,elect:B,agree,wait,wait,wait,cut:AC,wait"],
-    // A leader loses its entries and is elected again. Only then does the first reply to those entries arrive.
-    [
-      5,
-      "cut:AB,slow:B,writes:A,elect:C,agree,crash:B,cut:ACDE,agree,cut:AC,write:C,cut:ABDE,elect:A," +
-        "cut:ABD,release,write:A,start:B,cut:BCE,elect:C,agree",
-    ],
-  ],
-};
-
 /** What random schedules consist of. `?` is any node, `<` a minority and `>` a majority. */
 const phrases: Readonly<Record<AimedStage, readonly string[]>> = {
   elect: ["elect:A,cut:A", "cut:?", "wait", "heal", "heal,calm", "rivals"],
@@ -225,15 +210,6 @@ export type CaseChoices = {
   /** Gives each plot only one seed, and `hostile` only its first schedules. */
   readonly isBrief?: boolean;
 };
-
-/** Further cases of a stage for programs with threads, which wait for the replies to their calls. */
-export function casesForCalls(stage: StageName, { firstSeed = 1, nodeCount }: CaseChoices): readonly StageCase[] {
-  return (plotsForCalls[stage] ?? [])
-    .filter(([count]) => count === (nodeCount ?? count))
-    .flatMap(([count, schedule]) =>
-      Array.from({ length: usualSeeds }, (_, run) => ({ stage, seed: firstSeed + run, nodeCount: count, schedule })),
-    );
-}
 
 /** The cases of a stage: each plot with `firstSeed`, then with the next seeds. Those of `hostile` are drawn from it. */
 export function casesOfStage(

@@ -1,0 +1,80 @@
+/** Finds the delay of a goroutine that a failure needs, and adds it to the story. */
+
+import { grouped } from "../../base/words.ts";
+import type { GoroutineDelay } from "../programs/host-listener.ts";
+import { propertyOf, type Search, type StageRun } from "./search.ts";
+
+const gaps: Readonly<Record<string, string>> = {
+  start: "at its start",
+  lock: "before the lock",
+  channel: "before it uses the channel",
+  call: "before the call",
+};
+
+/** How many delays the story shows if the run does not repeat. */
+const suspectsMax = 3;
+
+/**
+ * Repeats a failing run with only its first delays, and bisects their number. All such runs are the same up to the first
+ * delay that one of them lacks, so the last delay of the shortest one that fails has made the difference.
+ */
+export function* withDecisiveDelay(failed: StageRun, mayContinue: () => boolean): Search<StageRun> {
+  const { stageCase, result, judged } = failed;
+  const delays = (result.delays ?? []).filter(({ fromUs }) => fromUs <= (judged.violation?.atUs ?? Infinity));
+  if (judged.verdict !== "invalid" || delays.length === 0) return failed;
+  const startsUs = [-1, ...new Set(delays.map(({ fromUs }) => fromUs))];
+  let [passing, failing] = [-1, startsUs.length - 1];
+  while (failing - passing > 1) {
+    const middle = Math.floor((passing + failing) / 2);
+    const lastDelayUs = startsUs[middle] ?? -1;
+    const run = mayContinue() ? yield { ...stageCase, lastDelayUs } : null;
+    const fails = run?.judged.verdict === "invalid" && propertyOf(run.judged) === propertyOf(judged);
+    // A run that has taken another course for another reason shows nothing about the delays that it lacks.
+    if (run === null || !isSameUntil(lastDelayUs, run, failed)) return withSuspects(failed, delays);
+    if (fails) failing = middle;
+    else passing = middle;
+  }
+  const decisive = delays.filter(({ fromUs }) => fromUs === startsUs[failing]);
+  return withDelays(failed, decisive, "Without this delay and the later ones, the failure does not happen.");
+}
+
+function isSameUntil(untilUs: number, one: StageRun, other: StageRun): boolean {
+  const courseOf = ({ result }: StageRun) =>
+    JSON.stringify(
+      result.delays
+        ?.flatMap(({ node, place, fromUs }) => (fromUs <= untilUs ? `${node} ${place} ${fromUs}` : []))
+        .sort(),
+    );
+  return courseOf(one) === courseOf(other);
+}
+
+/** Shows the last delays in which their node has changed its role or term, or else the last ones. */
+function withSuspects(failed: StageRun, delays: readonly GoroutineDelay[]): StageRun {
+  const changes = failed.result.events.filter((event) => event.kind === "report" && event.report.type === "raft_role");
+  const eventful = delays.filter(({ node, fromUs, toUs }) =>
+    changes.some(
+      (each) => "node" in each && each.node === node && each.atUs > fromUs && each.atUs <= (toUs ?? Infinity),
+    ),
+  );
+  const distinct = new Map((eventful.length > 0 ? eventful : delays).map((each) => [each.place, each]));
+  const suspects = [...distinct.values()].sort((one, other) => one.fromUs - other.fromUs).slice(-suspectsMax);
+  return withDelays(failed, suspects, "This may have mattered.");
+}
+
+function withDelays(failed: StageRun, delays: readonly GoroutineDelay[], finding: string): StageRun {
+  const { judged } = failed;
+  const distinct = [...new Map(delays.map((each) => [`${each.node} ${each.place}`, each])).values()];
+  const steps = distinct.flatMap((delay) => [
+    { atUs: delay.fromUs, text: `${delayText(delay)} ${finding}` },
+    ...(delay.toUs === null
+      ? []
+      : [{ atUs: delay.toUs, text: `That goroutine of ${delay.node} continues at ${delay.place}.` }]),
+  ]);
+  const story = [...steps, ...judged.steps].sort((one, other) => one.atUs - other.atUs);
+  return { ...failed, judged: { ...judged, steps: story, delays: distinct } };
+}
+
+function delayText({ node, place, before, fromUs, toUs }: GoroutineDelay): string {
+  const length = toUs === null ? "" : ` for ${grouped(Math.ceil((toUs - fromUs) / 1_000))} ms`;
+  return `A goroutine of ${node} is delayed${length} ${gaps[before] ?? "before the statement"} at ${place}.`;
+}

@@ -1,0 +1,48 @@
+// Real time.
+
+package main
+
+import (
+	"slices"
+	"time"
+)
+
+func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
+	if n.hasBench {
+		go watchLocks()
+	}
+	n.hasOutput = make(chan struct{}, 1)
+	start(n)
+	link.write(n.ID, outgoing{first.Src, rpcBody{Type: "init_ok", InReplyTo: first.Body.MsgID}})
+	go n.keepWriting(link)
+	for {
+		if line, message := link.receive(); message.Body.InReplyTo != 0 {
+			n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+		} else {
+			go n.handle(line)
+		}
+	}
+}
+
+// keepWriting sends each message after the saved state and the reports on which it may depend.
+func (n *Node) keepWriting(link stdio) {
+	ticks := time.Tick(wakeEvery)
+	for {
+		messages := n.takeOutbox()
+		if n.hasBench {
+			n.observeRaft()
+			reports, saved := n.takeState()
+			messages = append(reports, messages...)
+			if saved != nil {
+				messages = slices.Insert(messages, 0, outgoing{"bench", map[string]any{"type": "save", "state": saved}})
+			}
+		}
+		if len(messages) > 0 {
+			link.write(n.ID, messages...)
+		}
+		select {
+		case <-n.hasOutput:
+		case <-ticks:
+		}
+	}
+}

@@ -1,0 +1,6 @@
+//go:build !race
+
+package scheduler
+
+func raceDisable() {}
+func raceEnable()  {}
