@@ -108,7 +108,8 @@ export function* calm(scene: StageContext): Waiting {
     const dueUs = sinceUs + limitUsOf(scene);
     const enoughUs = calmUs === null ? Infinity : Math.max(calmUs, sinceUs) + calmTimeouts * view.timeoutUs;
     if (world.nowUs >= enoughUs) return;
-    if (calmUs === null && world.nowUs >= dueUs) {
+    // Of two nodes, one follows each new leader at once, however soon that is deposed.
+    if (world.nowUs >= dueUs && (calmUs === null || calmUs > dueUs)) {
       const what = `they never followed one leader for ${seconds(calmTimeouts * view.timeoutUs)}`;
       // A leader of an old term is the one that does not follow.
       const nodes = network.majority();
