@@ -40,6 +40,8 @@ export const rules = {
   keepTimer:
     "Followers: restart the election timer for an AppendEntries of the current leader, and for a vote that you grant. Let it run on when you refuse a vote, reject a message of a lower term, or get a client's request.",
   stay: "Leaders: send heartbeats well within the election timeout. Followers: restart the election timer at each AppendEntries of the current leader. All servers: become a follower when you see a higher term, or a leader of your own. Report each new role or term.",
+  yield:
+    "Candidates: become a follower at an AppendEntries whose term is at least your own, not only at a higher one. Then restart the election timer, accept the entries, and report the new role.",
   replicate:
     "Leaders: send each follower the entries from its nextIndex on, again and again until they are acknowledged. After a rejection, lower nextIndex. Followers: raise commitIndex with leaderCommit, and report it.",
   once: "Clients (§8): for each client, the state machine keeps the msg_id of its latest request, and the answer. Look there when you apply an entry, on every node, and execute only a higher msg_id. This table is part of each snapshot.",

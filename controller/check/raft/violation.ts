@@ -48,6 +48,8 @@ export type RaftViolation = {
   readonly reports: readonly ReportEvent[];
   /** For a lack of progress: the nodes that should have made it. */
   readonly stuck?: readonly string[];
+  /** The common mistake that the run shows, if any. `problem` then begins with it. */
+  readonly cause?: "a candidate does not yield to the leader of its term";
 };
 
 /** Keeps the earliest violation, since later ones often follow from it. At the same time, the first one noted wins. */

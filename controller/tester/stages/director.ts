@@ -26,6 +26,7 @@ import {
   calm,
   elect,
   electDespite,
+  limitUsOf,
   pause,
   type StageContext,
   Stall,
@@ -35,6 +36,7 @@ import {
 } from "./progress.ts";
 import { Sessions } from "./sessions.ts";
 import { StageStory } from "./story.ts";
+import { withUnyieldingCandidate } from "./unyielding.ts";
 
 const bulkRequests = { tail: 60, fill: 60, grow: 1_200 };
 const bulkClients = 4;
@@ -142,7 +144,8 @@ export class StageDirector implements Director {
       }
     } catch (error) {
       if (!(error instanceof Stall)) throw error;
-      this.#stall = error.violation;
+      const { world } = this.#parts;
+      this.#stall = withUnyieldingCandidate(error.violation, world.log, world.nowUs - limitUsOf(this.#scene));
     }
     this.#script = null;
     this.#parts.load.isOver = true;

@@ -94,11 +94,14 @@ mistakes:
   keeps-its-vote:
     when: '"a leader is elected".* candidate'
     hint: The terms rise, and no candidate gets a majority. Why do the voters refuse? A vote binds a node only for one term, so it must be free again in the next.
+  does-not-yield:
+    when: A candidate does not yield
+    hint: Two nodes campaigned in the same term, so the winner's AppendEntries has no higher term. What does your handler do with the role if the terms are equal?
   does-not-step-down:
     when: 'cut off[^]*"a leader stays".* leader in .* leader in'
     hint: The old leader is back, and still leads. Which messages show it the newer term? Results carry a term too, and a higher one deposes a leader.
   no-heartbeats:
-    when: '"a leader stays"'
+    when: '"a leader stays"(?!.*does not yield)'
     hint: Followers start elections although there is a leader. Does it send heartbeats again and again, and does each one restart the follower's timer?
   does-not-back-off:
     when: '"clients are answered"|"all nodes catch up"'
