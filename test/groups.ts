@@ -165,6 +165,7 @@ const rest: readonly Group[] = [
       "test/{documents,many-machines}",
       "controller/{cli,bench/setup}/cards/{flash,write-card}",
       "test/labs/go",
+      "controller/tester/programs/mit/build",
     ),
   },
   // All other files, and so each new one.

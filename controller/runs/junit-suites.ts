@@ -35,5 +35,6 @@ export function testRunSuite(testRun: ReportedRun, name: string, commandLine: st
   const { verdict, promises: cases } = testRun.judged;
   // A stage or a series is one test, whichever of its runs is reported.
   const run = testRun.runs > 1 && (testRun.result.stage ?? testRun.series) === undefined ? `, run ${testRun.runs}` : "";
-  return { name: name + run, className: commandLine + run, verdict, cases, output: testText(testRun, layout) };
+  const part = testRun.stages === undefined ? run : `, stage ${testRun.result.stage?.stageCase.stage}`;
+  return { name: name + part, className: commandLine + part, verdict, cases, output: testText(testRun, layout) };
 }

@@ -7,11 +7,14 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
+import { runAllStages, type StagesWatcher } from "./all-stages.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
 import { type Peers, runWithPeers } from "./peer-addresses.ts";
 import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
+import type { StageName } from "./plan/stage-names.ts";
 import type { ProgramCommand } from "./programs/command.ts";
 import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
+import { commandInStage } from "./programs/mit/build.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import { runBeforeEach } from "./programs/outside/before-each.ts";
@@ -80,13 +83,14 @@ export type NodeProgramGiven =
 
 /** Follows the runs. */
 export type TestWatcher = RunWatcher &
-  SeriesWatcher & {
+  SeriesWatcher &
+  StagesWatcher & {
     onRun(run: number, of: number): void;
     /** Called when the runs begin again in real time. `why` is part of a sentence. */
     onRealTime?(why: string): void;
     /** See `ShrinkParts.onShrinking`. */
     onShrinking?(share: number, smallest: RunSize): void;
-    /** Called with each seed's run except the last. */
+    /** Called with each seed's run except the last, or with the last run of each stage except the last. */
     readonly onPassed?: ((reported: ReportedRun) => void) | null;
     onEnd?(finished: ReportedRun, logFolder: string): void;
     /** Called when a run on boards begins, with its outcome in case this process is killed. */
@@ -213,7 +217,7 @@ async function runFile(
 }
 
 /** Runs the seeds or the stage on this machine. */
-async function runHere(
+function runHere(
   plan: TestPlan,
   program: NodeProgram,
   realTime: string | null,
@@ -230,11 +234,17 @@ async function runHere(
     return runSeries({ ...series, workers }, { ...parts, settings, program, firstSeed, watcher });
   }
   if (stage === undefined) return runSeeds(plan, parts, realTime, watcher);
-  const { storedFormat } = plan.settings;
-  const { run, runs, again } = await runStage({ ...stage, storedFormat }, program, tools, watcher);
-  const { result, judged, stageCase } = run;
-  const costs = measureRun(result, demands.workload);
-  return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
+  const runNamed = async (name: StageName): Promise<ReportedRun> => {
+    const staged =
+      program.kind === "command" ? { ...program, command: commandInStage(program.command, name) } : program;
+    const { storedFormat } = plan.settings;
+    const { run, runs, again } = await runStage({ ...stage, name, storedFormat }, staged, tools, watcher);
+    const { result, judged, stageCase } = run;
+    const costs = measureRun(result, demands.workload);
+    return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
+  };
+  if (stage.isFirstOfAll !== true || program.kind !== "command") return runNamed(stage.name);
+  return runAllStages(program.command, runNamed, watcher);
 }
 
 /** Shows only in the journal of a run on boards. */

@@ -15,7 +15,19 @@ export type RaftReport =
       readonly entries: readonly ReportedEntry[];
       readonly snapshot?: SnapshotEnd;
     }
-  | { readonly type: "raft_commit"; readonly index: number };
+  | { readonly type: "raft_commit"; readonly index: number }
+  /** Adrift's service on top of a Raft of MIT's course has received an entry from it. */
+  | { readonly type: "raft_apply"; readonly index: number; readonly command: ReportedEntry["command"] }
+  /**
+   * That service starts with, takes or installs the state after this entry. With `guesses` at its start, the reports of votes,
+   * logs, commits and candidates come from fields that were found by their names, and must decide nothing.
+   */
+  | {
+      readonly type: "raft_service";
+      readonly step: (typeof serviceSteps)[number];
+      readonly index: number;
+      readonly guesses?: boolean;
+    };
 
 /** The last entry that a snapshot covers. */
 export type SnapshotEnd = { readonly index: number; readonly term: number };
@@ -38,6 +50,7 @@ export class MalformedReport extends Error {
 }
 
 const roles = ["follower", "candidate", "leader"] as const;
+const serviceSteps = ["start", "snapshot", "install"] as const;
 const shownLengthMax = 300;
 const examples: Readonly<Record<string, string>> = {
   raft_role: '{"type":"raft_role","role":"follower","term":3}',
@@ -155,6 +168,10 @@ function problemOf(body: Body, ids: readonly string[]): string | null {
       return number("index");
     case "raft_snapshot":
       return number("index") ?? number("term") ?? entriesProblem(body["entries"], body["index"] + 1);
+    case "raft_apply":
+      return number("index") ?? entriesProblem([{ term: 1, command: body["command"] }], 1);
+    case "raft_service":
+      return serviceSteps.includes(body["step"]) ? number("index") : `"step" must be one of ${serviceSteps.join(", ")}`;
     default:
       return `its "type" must be one of ${Object.keys(examples).join(", ")}`;
   }

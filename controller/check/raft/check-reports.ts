@@ -1,8 +1,10 @@
 /** The verdict on the reports of a learner's Raft. */
 
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { seconds } from "../../base/words.ts";
 import type { Call } from "../workloads/calls.ts";
 import { checkAnswers } from "./answers.ts";
+import { Applied, serviceIn } from "./applied.ts";
 import type { AwaitChange } from "./awaits.ts";
 import { reportsOf, type Slack } from "./boots.ts";
 import { checkCommits, checkCounted } from "./commit-checks.ts";
@@ -36,8 +38,29 @@ export type CheckedReports = {
 
 /** Returns `null` if no node has reported anything. */
 export function checkReports(run: ReportedRun): CheckedReports | null {
-  const { nodes, events, calls, slack, awaits = [], allowsCounting, hasRetries } = run;
+  const { events } = run;
   if (!events.some(({ kind }) => kind === "report")) return null;
+  const service = serviceIn(events);
+  if (service === null) return checkState(run);
+  const earliest = new Earliest();
+  const applied = new Applied(earliest);
+  for (const event of events) applied.add(event);
+  const { violation } = earliest;
+  const counts = { leaderCount: applied.leaders.size, committedCount: applied.entries.size, isPartial: false };
+  const hasLogs = events.some((each) => each.kind === "report" && each.report.type === "raft_commit");
+  if (service.guesses && (violation === null || !hasLogs)) return { ...counts, violation };
+  // The clients' answers come from Adrift's service, and the check of their history covers them.
+  const cause = checkState({ ...run, calls: null }).violation;
+  if (cause === null || cause.atUs > (violation?.atUs ?? Infinity)) return { ...counts, violation };
+  if (violation === null || !service.guesses) return { ...counts, violation: cause };
+  if (cause.property === violation.property) return { ...counts, violation };
+  const rule = `If the guessed fields are right, the cause is at ${seconds(cause.atUs)}: ${cause.problem} ${cause.rule}`;
+  return { ...counts, violation: { ...violation, rule } };
+}
+
+/** Checks the reports of roles, votes, logs and commit indexes. */
+function checkState(run: ReportedRun): CheckedReports {
+  const { nodes, events, calls, slack, awaits = [], allowsCounting, hasRetries } = run;
   const reports = reportsOf(nodes, events, slack, awaits);
   const earliest = new Earliest();
   const logs = new Logs(reports, earliest);

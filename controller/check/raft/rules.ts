@@ -25,6 +25,10 @@ export const rules = {
     "AppendEntries, on either side. The follower confirms only entries that it has stored. The leader commits by a majority of matchIndex, which starts at 0 in each term and rises only to what was confirmed in it. Report each change of the log, on followers too.",
   ownTerm:
     "Leaders: commit an index by counting only if its entry has the current term. Older entries are committed with it. Figure 8 shows how they are lost otherwise.",
+  apply:
+    "All servers: send each committed entry on the apply channel once, in order, and from a single goroutine. After a snapshot, on that channel or in the persister at a start, the next entry is the one that follows it.",
+  sameEntries:
+    "Leaders: commit by a majority of matchIndex, and only an entry of the current term. Followers: commit only entries that match the leader's. Voters: refuse a candidate whose log is behind. All servers: save the term, the vote and the log before you answer.",
   persist:
     "Persistent state: save currentTerm, votedFor and the log before you answer a message. After a restart, load them and report the role, the vote and the whole log.",
   answer:

@@ -9,6 +9,7 @@ export type RaftProperty =
   | "log matching"
   | "leader completeness"
   | "state machine safety"
+  | "entries are applied in order, once each"
   | "one vote in a term"
   | "terms never fall"
   | "a node is in the latest term that it has seen"

@@ -64,7 +64,7 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     .description("test your own nodes, in any language, with Maelstrom's protocol and options")
     .argument(
       "[program...]",
-      "the command that starts a node, after --. Or a .ts or .js file whose default export is a function",
+      "the command that starts a node, after --. Or a .ts or .js file whose default export is a function. Or the folder of a Raft from MIT's 6.824 or 6.5840",
     )
     .option(
       "-w, --workload <name>",
@@ -190,6 +190,10 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     const isGiven = (name: string): boolean => command.getOptionValueSource(name) === "cli";
     const unset = Object.entries(defaultsOfAllFaults).filter(([name]) => !isGiven(name));
     const options = given.nemesis.includes("all") ? { ...given, ...Object.fromEntries(unset) } : given;
-    return exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, { flags, isGiven })));
+    const notForStages = command.options.find(
+      (option) => [...notInStages, "model"].includes(option.attributeName()) && isGiven(option.attributeName()),
+    )?.long;
+    const commandLine = { flags, isGiven, notForStages };
+    return exitWith(import("./test.ts").then(({ test }) => test(shell, words, options, commandLine)));
   });
 }

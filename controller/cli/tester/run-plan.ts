@@ -16,7 +16,7 @@ import { meshBench } from "../../tester/plan/node-bench.ts";
 import { testDocument } from "../../tester/report/document.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
-import { testText } from "../../tester/report/text.ts";
+import { stageLine, testText } from "../../tester/report/text.ts";
 import { executeTest, type TestPlan, type TestWatcher } from "../../tester/test.ts";
 import { statusOf } from "../status.ts";
 import { showProgress } from "./progress.ts";
@@ -61,6 +61,10 @@ export async function runPlan(
       progress.clear();
       shell.err.write(text);
     },
+    onStage: (outcome) => {
+      progress.clear();
+      if (!json) shell.out.write(stageLine(outcome, painter(shell.out.isColoured)));
+    },
     onRealTime: (why) => watcher.write?.(`The test begins again in real time, because ${why}.\n`),
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
@@ -79,6 +83,7 @@ export async function runPlan(
   } else {
     const layout = { columns: Math.min(shell.out.columns, 120), paint: painter(shell.out.isColoured) };
     const { result, judged } = finished;
+    if (finished.stages !== undefined) shell.out.write("\n");
     // A stage chooses its own number of nodes.
     const bench = plan.stage === undefined ? plan.settings.bench : meshBench(result.nodes);
     shell.out.write(

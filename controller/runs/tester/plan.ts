@@ -6,6 +6,7 @@ import type { ExitStatus, Shell } from "../../base/shell.ts";
 import { type NodeBench, requireCables } from "../../tester/plan/find-bench.ts";
 import type { Workload } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, goSourceIn, isModule } from "../../tester/programs/find-program.ts";
+import { courseRaftIn } from "../../tester/programs/mit/build.ts";
 import type { NodeProgramGiven, TestPlan } from "../../tester/test.ts";
 import type { ProgramWords } from "./on-boards.ts";
 import { nodesOf, settingsOf } from "./settings.ts";
@@ -20,7 +21,7 @@ export async function planFor(
   planOf: (program: NodeProgramGiven) => TestPlan,
 ): Promise<TestPlan | { readonly ended: ExitStatus }> {
   const { words, bin, folder } = given;
-  if (shell.err.isTerminal && goSourceIn(bin, words, folder) !== null)
+  if (shell.err.isTerminal && (courseRaftIn(words, folder) ?? goSourceIn(bin, words, folder)) !== null)
     shell.err.write("Building the program. The first time, Go needs about a minute for that.\n");
   if (bench.kind === "simulated") return planOf(findProgram(given));
   const { planOnBoards } = await import("./on-boards.ts");
@@ -55,7 +56,7 @@ export function planOf(
     firstSeed: options.seed ?? 1,
     runs: options.runs,
     isReal: options.real === true,
-    stage: stagePlanOf(options, settings.bench),
+    stage: stagePlanOf(options, settings.bench, program),
   };
 }
 

@@ -19,6 +19,7 @@ import { workloads } from "../../tester/plan/workloads/index.ts";
 import { scriptedWorkload } from "../../tester/plan/workloads/model-script.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, isModule } from "../../tester/programs/find-program.ts";
+import { commandInStage } from "../../tester/programs/mit/build.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
 import { executeTest, type TestPlan } from "../../tester/test.ts";
@@ -90,7 +91,7 @@ export async function repeatNode(
       `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([testRun.path])}" repeats the whole run.`,
     );
   }
-  const command = findCommand(bin, words, folder);
+  const command = commandInStage(findCommand(bin, words, folder), options.stage);
   const cleanup = new CleanupProcess();
   const logFolder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   cleanup.remove(logFolder);

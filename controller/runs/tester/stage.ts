@@ -5,20 +5,25 @@ import { commandText } from "../../base/command-text.ts";
 import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import { meshBench } from "../../tester/plan/node-bench.ts";
+import { stageNames } from "../../tester/plan/stage-names.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
+import type { NodeProgramGiven } from "../../tester/test.ts";
 import type { TestOptions } from "./test-options.ts";
 
-/** `undefined` without `--stage`. @throws {UserError} for options that do not fit together */
-export function stagePlanOf(options: TestOptions, { boards }: Bench): StagePlan | undefined {
-  const { stage: name, schedule, workload, seed: firstSeed = 1, runs } = options;
-  if (name === undefined) {
-    if (schedule === undefined) return undefined;
+/** `undefined` without `--stage`, except for a Raft of MIT's course. @throws {UserError} for options that do not fit together */
+export function stagePlanOf(options: TestOptions, { boards }: Bench, program: NodeProgramGiven): StagePlan | undefined {
+  const { stage, schedule, workload, seed: firstSeed = 1, runs } = options;
+  const courseRaft = program.kind === "command" ? program.command.courseRaft : undefined;
+  if (stage === undefined && schedule !== undefined)
     throw new UserError("--schedule needs --stage, as in: --stage split --schedule cut:A,elect:B");
-  }
+  if (stage === undefined && courseRaft === undefined) return undefined;
+  if (stage === "snapshot" && courseRaft?.whyNoSnapshots != null)
+    throw new UserError(`The stage snapshot cannot run, because ${courseRaft.whyNoSnapshots}.`);
   if (workload !== "lin-kv") throw new UserError(`A stage has the workload lin-kv, not ${workload}. Leave out -w.`);
   const hasNodes = (options.nodeCount ?? options.nodeNames) !== undefined;
-  return { name, schedule, firstSeed, runs, nodes: hasNodes ? boards.map((board) => board.name) : undefined };
+  const nodes = hasNodes ? boards.map((board) => board.name) : undefined;
+  return { name: stage ?? stageNames[0], isFirstOfAll: stage === undefined, schedule, firstSeed, runs, nodes };
 }
 
 /** For a run of a stage: the options with which `adrift replay` repeats it, and the command for users. */
@@ -33,5 +38,5 @@ export function repetitionOf({ stage, nodes }: RecordedRun, words: readonly stri
     ...(given.bin === undefined ? [] : ["--bin", given.bin]),
     ...(words.length === 0 ? [] : ["--", ...words]),
   ]);
-  return { options: { ...given, schedule, nodeNames: nodes }, command: `${adrift} ${command}` };
+  return { options: { ...given, stage: name, schedule, nodeNames: nodes }, command: `${adrift} ${command}` };
 }

@@ -34,6 +34,8 @@ export type ProgramCommand = {
   readonly mayStartDaemons?: boolean;
   /** Whether it has a view of the file system of its own, in which it could not find such a copy. */
   readonly isConfined?: boolean;
+  /** Set if it is built around a Raft of MIT's course. The reason is part of a sentence, or `null` if it may have snapshots. */
+  readonly courseRaft?: { readonly whyNoSnapshots: string | null };
 };
 
 /** Loaded into Node.js programs, so that they keep virtual time. */

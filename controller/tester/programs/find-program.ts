@@ -11,6 +11,7 @@ import { adrift } from "../../base/invocation.ts";
 import { UserError } from "../../base/shell.ts";
 import type { ProgramCommand } from "./command.ts";
 import { buildGo } from "./go-build.ts";
+import { buildCourseRaft, courseRaftIn } from "./mit/build.ts";
 import { findPython, sitecustomize, withPythonSettings } from "./python.ts";
 
 /** The interpreter command for each file extension. */
@@ -41,6 +42,8 @@ export class UnavailableProgram extends UserError {
  * @throws {UserError} if it cannot be started, with advice on how to fix that
  */
 export function findCommand(bin: string | undefined, words: readonly string[], folder: string): ProgramCommand {
+  const raftFolder = bin === undefined ? courseRaftIn(words, folder) : null;
+  if (raftFolder !== null) return buildCourseRaft(raftFolder, words.slice(1), folder);
   const source = goSourceIn(bin, words, folder);
   if (source !== null) {
     const { file, environment } = buildGo(source.paths);

@@ -5,6 +5,7 @@ import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import type { StageName } from "../plan/stage-names.ts";
 import type { Draw } from "../plan/swarm.ts";
 import type { MessageCounts, RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
@@ -37,7 +38,15 @@ export type ReportedRun = {
   readonly series?: ReportedSeries;
   /** Set if the test would have been a series in virtual time. */
   readonly isOnlyRun?: true;
+  /** Of a test of all stages: those up to the first that did not hold. */
+  readonly stages?: readonly StageOutcome[];
 };
+
+/** The result of one of several stages. `reason` is part of a sentence. */
+export type StageOutcome = { readonly stage: StageName } & (
+  | { readonly verdict: JudgedRun["verdict"]; readonly runs: number }
+  | { readonly verdict: "skipped"; readonly reason: string }
+);
 
 /** The series to which a reported run belongs. */
 export type ReportedSeries = {

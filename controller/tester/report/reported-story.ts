@@ -92,7 +92,8 @@ class Narrator {
       // A single node votes and wins in one step, and may report its role first.
       const granted = this.#size === 1 ? 1 : this.#votersFor(node, term).size;
       const votes = [{ granted, voters: this.#size }];
-      const text = `${node} gets ${votesText(votes)} and becomes the leader, in term ${term}.`;
+      // The votes of a Raft from MIT's course may be unknown.
+      const text = `${node} ${granted === 0 ? "" : `gets ${votesText(votes)} and `}becomes the leader, in term ${term}.`;
       this.lines.push({ atUs, kind: "elected", text, votes });
     } else if (role === "follower" && before.role === "leader") {
       const why = term > before.term ? `learns of term ${term}, and ` : "";

@@ -4,6 +4,7 @@ import { printable, printableLines } from "../../../device/printable.ts";
 import type { Paint } from "../../base/paint.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
 import { count, grouped, seconds } from "../../base/words.ts";
+import type { VerdictName } from "../../check/check.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import type { RecordedRun } from "../run/result.ts";
@@ -14,7 +15,7 @@ import type { ShownFlight } from "../verdict/service-exchanges.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { caveatsOf, figuresOf, milliseconds, type ReportedRun, withTotals } from "./figures.ts";
+import { caveatsOf, figuresOf, milliseconds, type ReportedRun, type StageOutcome, withTotals } from "./figures.ts";
 import { faultLines } from "./reported-story.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
@@ -31,11 +32,12 @@ export function testText(
     ...originLines(reported),
     "",
   ];
-  const marks = { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") };
   const width = Math.max(...promises.map(({ name }) => name.length));
   for (const { name, verdict: each, reason } of promises) {
     for (const [at, part] of wrapped(reason, Math.max(40, columns - width - 5)).entries()) {
-      lines.push(at === 0 ? `${marks[each]} ${name.padEnd(width)}  ${part}` : `${" ".repeat(width + 4)}${part}`);
+      lines.push(
+        at === 0 ? `${markOf(each, paint)} ${name.padEnd(width)}  ${part}` : `${" ".repeat(width + 4)}${part}`,
+      );
     }
   }
   for (const { diagram } of promises) if (diagram) lines.push("", diagram.replaceAll(/^(?=.)/gm, "  "));
@@ -63,6 +65,19 @@ export function testText(
   return `${lines.join("\n")}\n`;
 }
 
+/** The line of one of several stages. */
+export function stageLine(outcome: StageOutcome, paint: Paint): string {
+  const name = outcome.stage.padEnd(10);
+  if (outcome.verdict === "skipped") return `- ${name} skipped, because ${outcome.reason}\n`;
+  const { verdict, runs } = outcome;
+  const texts = { valid: `held in ${count(runs, "run")}`, invalid: `failed in run ${runs}`, unknown: "has no verdict" };
+  return `${markOf(verdict, paint)} ${name} ${texts[verdict]}\n`;
+}
+
+function markOf(verdict: VerdictName, paint: Paint): string {
+  return { valid: paint("green", "✓"), invalid: paint("red", "✗"), unknown: paint("yellow", "?") }[verdict];
+}
+
 type Figures = ReturnType<typeof figuresOf>;
 
 function stallsOf(result: RecordedRun): string {
@@ -70,7 +85,11 @@ function stallsOf(result: RecordedRun): string {
   return lostUs === 0 ? "" : `${sentence} `;
 }
 
-function summaryOf({ result, judged, seed, runs, series }: ReportedRun, figures: Figures): string {
+function summaryOf({ result, judged, seed, runs, series, stages }: ReportedRun, figures: Figures): string {
+  if (stages !== undefined && judged.verdict === "valid") {
+    const held = stages.filter(({ verdict }) => verdict === "valid");
+    return `${count(held.length, "stage")} held. The last run has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
+  }
   if (result.stage !== undefined) {
     const { stage } = result.stage.stageCase;
     const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";

@@ -28,6 +28,8 @@ export class ClusterView {
   timeoutUs = timeoutUsMin;
   /** While the stage waits for a leader: when it began to, or when a term rose last. Otherwise `null`. */
   quietSinceUs: number | null = null;
+  /** Set if Adrift's service runs on the nodes. Commit indexes and snapshots are then those of that service. */
+  service: { readonly guesses: boolean } | null = null;
   readonly #views = new Map<string, NodeView>();
   /** By term. Like the votes, it survives crashes. */
   readonly #leaders = new Map<number, string>();
@@ -57,7 +59,12 @@ export class ClusterView {
   /** Returns whether the node has become a leader. A report that may be delayed shows nothing about the election timeout. */
   add({ node, atUs, report }: ReportEvent, mayBeDelayed = false): boolean {
     const view = this.of(node);
-    view.commitIndex = Math.max(view.commitIndex, committedBy(report));
+    if (report.type === "raft_service") {
+      this.service ??= { guesses: report.guesses === true };
+      view.snapshotIndex = report.index;
+    }
+    if (report.type === "raft_service" || report.type === "raft_apply") view.commitIndex = report.index;
+    if (this.service === null) view.commitIndex = Math.max(view.commitIndex, committedBy(report));
     if (report.type === "raft_log") view.snapshotIndex = report.snapshot?.index ?? view.snapshotIndex;
     if (report.type === "raft_log" && report.entries.length > 0) view.appendedUs = atUs;
     if (report.type === "raft_vote") this.#votes.set(`${node} ${report.term}`, report.for);
@@ -69,14 +76,16 @@ export class ClusterView {
       if (!mayBeDelayed) this.timeoutUs = Math.min(timeoutUsMax, Math.max(this.timeoutUs, atUs - this.quietSinceUs));
       this.quietSinceUs = atUs;
     }
-    const isDeposed = role === "follower" && (view.isDeposed || view.role === "leader");
-    Object.assign(view, { role, term, changedUs: atUs, isDeposed });
+    const isDeposed = !this.#guesses && role === "follower" && (view.isDeposed || view.role === "leader");
+    const isGuess = this.#guesses && term === view.term && role !== "leader" && view.role !== "leader";
+    Object.assign(view, { role, term, changedUs: isGuess ? view.changedUs : atUs, isDeposed });
     if (role === "leader") this.#leaders.set(term, node);
     return role === "leader";
   }
 
   /** Whether a sender may restart a node's election timer again and again: it won that node's term, or has its vote. */
   mayRestartTimer(sender: string, node: string): boolean {
+    if (this.#guesses) return this.of(sender).term >= this.of(node).term;
     return this.#leaders.get(this.of(node).term) === sender || this.voteOf(node) === sender;
   }
 
@@ -95,7 +104,8 @@ export class ClusterView {
   calmSinceUs(nodes: readonly string[]): number | null {
     const leader = this.leaderOf(nodes);
     if (leader === undefined) return null;
-    const follows = (node: string) => this.of(node).role === "follower" && this.of(node).term === this.of(leader).term;
+    const roles = this.#guesses ? ["follower", "candidate"] : ["follower"];
+    const follows = (node: string) => roles.includes(this.of(node).role) && this.of(node).term === this.of(leader).term;
     if (!nodes.every((node) => node === leader || follows(node))) return null;
     return Math.max(...nodes.map((node) => this.of(node).changedUs));
   }
@@ -109,6 +119,11 @@ export class ClusterView {
   /** `n0 is a leader in term 2`. */
   textOf(node: string): string {
     const { role, term } = this.of(node);
-    return `${node} is a ${role} in term ${term}`;
+    return `${node} is ${this.#guesses && role !== "leader" ? "not the leader" : `a ${role}`} in term ${term}`;
+  }
+
+  /** Whether votes and candidates are guesses, which may aim a fault, but must not cause a stall. */
+  get #guesses(): boolean {
+    return this.service?.guesses === true;
   }
 }

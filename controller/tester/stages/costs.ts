@@ -20,7 +20,8 @@ export function* rejoin(scene: StageContext, nodes: readonly string[]): Waiting 
   yield* agree(scene);
   const { world, network, view } = scene;
   const leader = view.leaderOf(network.majority());
-  if (leader === undefined || network.isDisturbed) return;
+  // MIT's course sets no limit for round trips.
+  if (leader === undefined || network.isDisturbed || view.service !== null) return;
   for (const node of nodes.filter((each) => each !== leader)) {
     const trips = roundTrips(scene, leader, node, Math.max(sinceUs, view.of(leader).changedUs));
     if (trips <= roundTripsMax) continue;

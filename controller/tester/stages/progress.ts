@@ -166,7 +166,11 @@ export function* agree(scene: StageContext): Waiting {
     // A new leader commits old entries only with one of its own, so the loop writes again.
     if (leftUs() > 0) continue;
     const indexes = nodes.map((node) => `${view.of(node).commitIndex} on ${node}`);
-    const what = `${listed(behind())} did not report an acknowledged write as committed. The commit index is ${listed(indexes)}`;
+    const lack =
+      view.service === null
+        ? "did not report an acknowledged write as committed. The commit index is"
+        : "did not apply an acknowledged write. The last applied entry is";
+    const what = `${listed(behind())} ${lack} ${listed(indexes)}`;
     throw stall(scene, "all nodes catch up", what, rules.replicate, {
       waitedUs: world.nowUs - sinceUs,
       stuck: behind(),

@@ -22,6 +22,8 @@ import { type Search, type SearchResult, type Shrinking, type StageRun, search }
 /** A stage, and what the user has fixed of its cases. */
 export type StagePlan = Pick<RunSettings, "storedFormat"> & {
   readonly name: StageName;
+  /** Whether the later stages follow, up to the first that fails. */
+  readonly isFirstOfAll?: boolean;
   /** Default: as many nodes as each schedule needs. */
   readonly nodes: readonly string[] | undefined;
   /** Replaces the stage's own schedules, and is not shrunk. */

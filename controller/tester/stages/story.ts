@@ -33,6 +33,7 @@ export class StageStory {
    */
   noteSnapshot(event: ReportEvent, commitIndex: number): void {
     const { report } = event;
+    if (report.type === "raft_service" && report.step !== "snapshot" && report.index > 0) this.note(stepOf(event).text);
     if (report.type !== "raft_log" || report.snapshot === undefined) return;
     const { text } = stepOf(event);
     if (report.snapshot.index < commitIndex) this.note(`${text} It had already committed entry ${commitIndex}.`);

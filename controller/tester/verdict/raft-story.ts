@@ -105,6 +105,12 @@ function reportText(report: RaftReport): string {
       return `votes for ${report.for} in term ${report.term}`;
     case "raft_commit":
       return `commits its log up to entry ${report.index}`;
+    case "raft_apply":
+      return `applies entry ${report.index} (${commandText(report.command)})`;
+    case "raft_service": {
+      const verb = { start: "starts with", snapshot: "takes", install: "installs" }[report.step];
+      return report.index === 0 ? "starts without a snapshot" : `${verb} a snapshot up to entry ${report.index}`;
+    }
     case "raft_log": {
       const { from, entries, snapshot } = report;
       if (snapshot !== undefined) {

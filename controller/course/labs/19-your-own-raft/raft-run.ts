@@ -241,6 +241,8 @@ function withReport(state: Reported, report: RaftReport): Reported {
       return { ...state, log, commitIndex, snapshotIndex: report.snapshot?.index ?? state.snapshotIndex };
     }
     case "raft_commit":
+    case "raft_apply":
+    case "raft_service":
       return { ...state, commitIndex };
     default:
       return report satisfies never;
