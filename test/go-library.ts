@@ -8,7 +8,18 @@ import { root } from "./documents.ts";
 export const goLibraryPath = "device/program/libraries/adrift-rpc.go";
 
 /** In the order in which a user needs them. */
-const parts = ["node", "clients", "reports", "values", "link", "virtual-time", "real-time", "watchdog", "goroutines"];
+const parts = [
+  "node",
+  "calls",
+  "clients",
+  "reports",
+  "values",
+  "link",
+  "virtual-time",
+  "real-time",
+  "watchdog",
+  "goroutines",
+];
 
 const head = `// This line lets the file use today's Go, whatever your go.mod says. If Run is undefined, your Go is older than 1.25.
 //go:build go1.25
@@ -16,7 +27,7 @@ const head = `// This line lets the file use today's Go, whatever your go.mod sa
 // A node in Go with goroutines, locks and blocking calls, for \`adrift test\` and for Maelstrom. It needs Go 1.25 or later.
 // Copy this file beside yours, and call Run from main. See own-raft-in-go.md.
 //
-// It is joined from the files in Adrift's folder device/program/go/library. A program uses only its first three parts.
+// It is joined from the files in Adrift's folder device/program/go/library. A program uses only its first four parts.
 
 package main
 `;

@@ -2,8 +2,12 @@
 
 import type { Message } from "../../../device/node/message.ts";
 import type { FileCall } from "../../../device/program/protocol/files.ts";
+import type { TurnTimes } from "../../../device/program/protocol/lines.ts";
 import type { Host, HostStart } from "../../../sim/nodes/node-host.ts";
 import type { Bypass } from "./bypass.ts";
+
+/** How far a program with threads may lag. */
+export type Lag = Pick<TurnTimes, "delay_max" | "poll">;
 
 /** A goroutine that the scheduler has held up. `before` is `start`, `lock`, `channel` or `call`, and `place` is like `raft.go:12`. */
 export type GoroutineDelay = {
@@ -31,8 +35,8 @@ export type HostListener = {
   onFileCall?(node: string, call: FileCall): boolean;
   /** The program's threads take turns in an order that the seed does not decide. */
   onThreads?(canDelay: boolean): void;
-  /** How long a goroutine may be delayed in the turn that begins now. */
-  delayMsMax?(): number;
+  /** For a program with threads, in the turn that begins now. */
+  lag?(): Lag;
   /** A delay has begun in this turn. Returns what to call at its end. */
   onDelay?(delay: Pick<GoroutineDelay, "node" | "place" | "before">): () => void;
   /** The program has a way around some faults. */

@@ -7,6 +7,7 @@ import type { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
+import type { Lag } from "../programs/host-listener.ts";
 import type { StartServices } from "../world/backing/services.ts";
 import type { ServiceReaders } from "../world/sockets/conversation.ts";
 import type { KnownPorts } from "../world/sockets/node-ports.ts";
@@ -26,8 +27,8 @@ export type Director = {
   /** The faults that have begun. */
   readonly faults: readonly NodeFault[];
   readonly record: StageRecord;
-  /** How long a goroutine may be delayed from now on. */
-  readonly delayMsMax: number;
+  /** For a turn that begins now. */
+  readonly lag: Lag;
   /** Called when all nodes are ready. */
   begin(): void;
   /** Called when a node is ready again. */

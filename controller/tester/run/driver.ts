@@ -85,7 +85,7 @@ export class RunDriver {
         this.hasThreads = true;
         if (canDelay) this.delays ??= [];
       },
-      delayMsMax: () => this.run.delayMsMax,
+      lag: () => this.run.lag,
       onDelay: (begun) => {
         const delay: GoroutineDelay = { ...begun, fromUs: this.run.world.nowUs, toUs: null };
         this.delays?.push(delay);

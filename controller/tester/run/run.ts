@@ -17,6 +17,7 @@ import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { clientNodesOf, hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
+import type { Lag } from "../programs/host-listener.ts";
 import { BackingLinks } from "../world/backing/links.ts";
 import { DiskFaults } from "../world/disk/disk-faults.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
@@ -179,9 +180,9 @@ export class Run {
     return stops.length === 0 ? planned : [...planned, ...stops].sort((one, other) => one.fromUs - other.fromUs);
   }
 
-  /** How long a goroutine may be delayed from now on. Only a stage delays any. */
-  get delayMsMax(): number {
-    return this.#director?.delayMsMax ?? 0;
+  /** For a turn that begins now. Only a stage lets a program lag. */
+  get lag(): Lag {
+    return this.#director?.lag ?? {};
   }
 
   /** How long clients have worked. */

@@ -14,6 +14,7 @@ import {
   type StageCase,
   type StageRecord,
 } from "../plan/stage-schedule.ts";
+import type { Lag } from "../programs/host-listener.ts";
 import type { Director, DirectorParts } from "../run/director.ts";
 import { audit } from "./audit.ts";
 import { ClusterView } from "./cluster-view.ts";
@@ -21,6 +22,7 @@ import { rejoin, staySmall, uncompactedMax } from "./costs.ts";
 import { StageFaults } from "./faults.ts";
 import { StageNetwork } from "./network.ts";
 import { OneShotClients } from "./one-shot-clients.ts";
+import { Pace } from "./pace.ts";
 import {
   agree,
   calm,
@@ -40,10 +42,6 @@ import { withUnyieldingCandidate } from "./unyielding.ts";
 
 const bulkRequests = { tail: 60, fill: 60, grow: 1_200 };
 const bulkClients = 4;
-/** The longest delay of a goroutine on a busy machine. */
-const delayMsMax = 1_000;
-/** Delays begin only this long into a step. Progress is due after 20 s at the earliest, so no verdict on it rests on them. */
-const busyUsMax = 3_000_000;
 
 /** The director of one run. */
 export class StageDirector implements Director {
@@ -54,6 +52,7 @@ export class StageDirector implements Director {
   readonly #faults: StageFaults;
   readonly #clients: OneShotClients;
   readonly #sessions: Sessions;
+  readonly #pace: Pace;
   /** How late a report may be. */
   readonly #slackUs: number;
   /** The nodes, by their letters. An election changes the order. */
@@ -62,8 +61,6 @@ export class StageDirector implements Director {
   /** `null` before the start and after the end. */
   #script: Waiting | null = null;
   #wake: Ticket = noTicket;
-  /** From `busy` until the schedule ends: when the current step began. Otherwise `null`. */
-  #busySinceUs: number | null = null;
 
   constructor(settings: RunSettings, stageCase: StageCase, parts: DirectorParts) {
     const { bench, isRealTime } = settings;
@@ -79,6 +76,7 @@ export class StageDirector implements Director {
       this.#clients.ask(node, this.#clients.nextRequest(type), true, patienceUs);
     this.#scene = { world, network, view: new ClusterView(), extraTimeouts: 0, ask };
     this.#story = story;
+    this.#pace = new Pace(world, this.#scene.view, stageCase);
     this.#faults = new StageFaults(this.#scene, traffic, story);
     this.#sessions = new Sessions(this.#scene, { ...parts, note: (text) => story.note(text), wake });
     this.#clients = new OneShotClients(this.#scene, {
@@ -102,10 +100,8 @@ export class StageDirector implements Director {
     return { stageCase: this.#stageCase, moments: this.#story.moments, stall: this.#stall };
   }
 
-  get delayMsMax(): number {
-    const { nowUs } = this.#parts.world;
-    const isBusy = this.#busySinceUs !== null && nowUs <= this.#busySinceUs + busyUsMax;
-    return isBusy && nowUs <= (this.#stageCase.lastDelayUs ?? Infinity) ? delayMsMax : 0;
+  get lag(): Lag {
+    return this.#pace.lag;
   }
 
   /** Call when all nodes are ready. */
@@ -124,8 +120,8 @@ export class StageDirector implements Director {
   onReport(event: ReportEvent): void {
     const { view } = this.#scene;
     const { commitIndex } = view.of(event.node);
-    const mayBeDelayed = this.#busySinceUs !== null && event.atUs <= this.#busySinceUs + busyUsMax + 1_000 * delayMsMax;
-    if (view.add(event, mayBeDelayed)) this.#story.note(`${event.node} leads term ${view.of(event.node).term}.`);
+    if (view.add(event, this.#pace.mayBeDelayed))
+      this.#story.note(`${event.node} leads term ${view.of(event.node).term}.`);
     this.#story.noteSnapshot(event, commitIndex);
     this.wake();
   }
@@ -157,13 +153,13 @@ export class StageDirector implements Director {
     const steps = parseSchedule(schedule);
     yield* this.#perform({ verb: "elect", places: [0] });
     for (const step of steps) {
-      if (step.verb === "busy" || this.#busySinceUs !== null) this.#busySinceUs = world.nowUs;
+      this.#pace.beginStep();
       yield* this.#perform(step);
       this.#clients.losesAnswers = step.verb === "lose";
       // The story is ordered by time.
       yield* pause(world, 1);
     }
-    this.#busySinceUs = null;
+    this.#pace.beginStep(false);
     yield* this.#perform({ verb: "heal", places: [] });
     yield* this.#perform({ verb: "start", places: [...this.#cast.keys()] });
     yield* this.#sessions.retry();
@@ -222,6 +218,7 @@ export class StageDirector implements Director {
         network.reorder(view);
         return faults.begin("Messages overtake each other from now on.");
       case "busy":
+        this.#pace.beginStep(true);
         this.#story.note("The machines are busy from now on, so goroutines are sometimes delayed.");
         return;
       case "heal":

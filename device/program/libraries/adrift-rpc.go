@@ -4,7 +4,7 @@
 // A node in Go with goroutines, locks and blocking calls, for `adrift test` and for Maelstrom. It needs Go 1.25 or later.
 // Copy this file beside yours, and call Run from main. See own-raft-in-go.md.
 //
-// It is joined from the files in Adrift's folder device/program/go/library. A program uses only its first three parts.
+// It is joined from the files in Adrift's folder device/program/go/library. A program uses only its first four parts.
 
 package main
 
@@ -34,7 +34,7 @@ import (
 	"time"
 )
 
-// ---- The node: its start, its calls, and its saved state. ----
+// ---- The node: its start, and its saved state. ----
 
 // Node is one member of the cluster. Call Handle, Serve and Watch in the start function, and all other methods from any goroutine.
 type Node struct {
@@ -60,21 +60,8 @@ type Node struct {
 	saved     json.RawMessage
 	isSaving  bool
 	firstID   int64
-	counts    map[string]int64 // the calls to each peer
-	calls     map[callKey]pendingCall
-}
-
-// ErrNoReply is the error of a call that has timed out. The peer may have handled it, or may still do so.
-var ErrNoReply = errors.New("no reply")
-
-type callKey struct {
-	peer string
-	id   int64
-}
-
-type pendingCall struct {
-	reply *mailbox
-	timer *time.Timer
+	counts    map[string]int64         // the calls to each peer
+	calls     map[callKey]*pendingCall // those that have left, and not ended
 }
 
 type outgoing struct {
@@ -86,6 +73,7 @@ type incoming struct {
 	Src        string  `json:"src"`
 	At         int64   `json:"at"`
 	DelayMsMax int64   `json:"delay_max"` // how long a goroutine may be delayed in this turn
+	PollMs     int64   `json:"poll"`      // how late the next turn may be
 	Body       rpcBody `json:"body"`
 }
 
@@ -154,53 +142,8 @@ func newNode(link stdio) (*Node, incoming) {
 		// A late reply to a call from before a crash must not match a new call.
 		firstID: rand.Int63n(1<<20) * 1e9,
 		counts:  map[string]int64{},
-		calls:   map[callKey]pendingCall{},
+		calls:   map[callKey]*pendingCall{},
 	}, first
-}
-
-// Handle runs handler in a new goroutine for each call of method. It is a func(args A, reply *R), where A may be a pointer too.
-// It may return an error, which Call then returns.
-func (n *Node) Handle(method string, handler any) {
-	kind := reflect.TypeOf(handler)
-	isValid := kind != nil && kind.Kind() == reflect.Func && kind.NumIn() == 2 && kind.In(1).Kind() == reflect.Pointer
-	if !isValid || kind.NumOut() > 1 || kind.NumOut() == 1 && kind.Out(0) != reflect.TypeFor[error]() {
-		panic(fmt.Sprintf("the handler of %s is a %v, but must be a func(args A, reply *R), and may return an error", method, kind))
-	}
-	n.handlers[method] = reflect.ValueOf(handler)
-}
-
-// Call runs a handler of a peer, waits for it, and fills reply, which is a pointer. Both are sent as JSON, so only exported fields
-// arrive. A value in an interface keeps its type if gob knows that, as after gob.Register. Calls can be lost, late or repeated.
-//
-// Call may read args until it returns, so pass a copy of a slice that may change. Never hold the lock of Watch during a call.
-func (n *Node) Call(peer, method string, args, reply any) error {
-	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
-		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
-	}
-	body := rpcBody{Type: method}
-	body.Args, body.Gobs = n.encode(args)
-	box := n.newMailbox()
-	n.mu.Lock()
-	n.counts[peer]++
-	body.MsgID = n.firstID + n.counts[peer]
-	key := callKey{peer, body.MsgID}
-	n.calls[key] = pendingCall{box, time.AfterFunc(n.CallTimeout, func() { n.finishCall(key, nil) })}
-	n.mu.Unlock()
-	n.send(peer, body)
-
-	line := box.take()
-	// Before anything that the race detector could take for synchronization with a goroutine that has changed args.
-	readAgain(reflect.ValueOf(args))
-	if len(line) == 0 {
-		return ErrNoReply
-	}
-	var answer incoming
-	mustDecode(line, &answer)
-	if answer.Body.Type == "error" {
-		return errors.New(answer.Body.Text)
-	}
-	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
-	return nil
 }
 
 // Save replaces the state that survives a crash. It is encoded as in Call, and stored before any later call or reply leaves.
@@ -236,13 +179,144 @@ type savedWithGobs struct {
 	State json.RawMessage `json:"state"`
 }
 
-// finishCall ends a call with the line of its reply, or with nil after its timeout. Whichever comes second is dropped.
-func (n *Node) finishCall(key callKey, line []byte) {
+func (n *Node) send(dest string, body any) {
 	n.mu.Lock()
-	call, isPending := n.calls[key]
-	delete(n.calls, key)
+	n.outbox = append(n.outbox, outgoing{dest, body})
 	n.mu.Unlock()
-	if isPending {
+	select {
+	case n.hasOutput <- struct{}{}:
+	default:
+	}
+}
+
+// warnOnce writes a warning to the node's log, and below the verdict.
+func (n *Node) warnOnce(warning string) {
+	if _, isKnown := n.warnings.LoadOrStore(warning, true); !isKnown {
+		fmt.Fprintf(os.Stderr, "%s has a warning: %s\n", n.ID, warning)
+		n.addCaveat(warning)
+	}
+}
+
+// addCaveat puts a sentence below the verdict.
+func (n *Node) addCaveat(text string) {
+	if n.hasBench {
+		n.send("bench", map[string]any{"type": "caveat", "caveat": text})
+	}
+}
+
+// ---- Calls between nodes. ----
+
+// ErrNoReply is the error of a call that has timed out. The peer may have handled it, or may still do so.
+var ErrNoReply = errors.New("no reply")
+
+type callKey struct {
+	peer string
+	id   int64
+}
+
+type pendingCall struct {
+	body   rpcBody
+	key    callKey // zero until the call leaves
+	reply  *mailbox
+	timer  *time.Timer
+	isOver bool
+}
+
+// Handle runs handler in a new goroutine for each call of method. It is a func(args A, reply *R), where A may be a pointer too.
+// It may return an error, which Call then returns.
+func (n *Node) Handle(method string, handler any) {
+	kind := reflect.TypeOf(handler)
+	isValid := kind != nil && kind.Kind() == reflect.Func && kind.NumIn() == 2 && kind.In(1).Kind() == reflect.Pointer
+	if !isValid || kind.NumOut() > 1 || kind.NumOut() == 1 && kind.Out(0) != reflect.TypeFor[error]() {
+		panic(fmt.Sprintf("the handler of %s is a %v, but must be a func(args A, reply *R), and may return an error", method, kind))
+	}
+	n.handlers[method] = reflect.ValueOf(handler)
+}
+
+// Call runs a handler of a peer, waits for it, and fills reply, which is a pointer. Both are sent as JSON, so only exported fields
+// arrive. A value in an interface keeps its type if gob knows that, as after gob.Register. Calls can be lost, late or repeated.
+//
+// Call may read args until it returns, so pass a copy of a slice that may change. Never hold the lock of Watch during a call.
+func (n *Node) Call(peer, method string, args, reply any) error {
+	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
+		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
+	}
+	body := rpcBody{Type: method}
+	body.Args, body.Gobs = n.encode(args)
+	call := &pendingCall{body: body, reply: n.newMailbox()}
+	n.mu.Lock()
+	call.timer = time.AfterFunc(n.CallTimeout, func() { n.finishCall(call, nil) })
+	n.mu.Unlock()
+	n.send(peer, call)
+
+	line := call.reply.take()
+	// The race detector names both lines if it still remembers the change. The comparison needs no detector.
+	if readElements(reflect.ValueOf(args)) && !bytes.Equal(body.Args, mustEncode(args)) {
+		dieOfChangedArguments(method)
+	}
+	if len(line) == 0 {
+		return ErrNoReply
+	}
+	var answer incoming
+	mustDecode(line, &answer)
+	if answer.Body.Type == "error" {
+		return errors.New(answer.Body.Text)
+	}
+	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
+	return nil
+}
+
+func dieOfChangedArguments(method string) {
+	die(fmt.Sprintf("data race: the arguments of %s have changed during the call. Pass a copy of each slice, such as a part of the log.", method),
+		describeAll(only(dumpGoroutines(false), goroutine.isOwn)))
+}
+
+// leaving orders messages and numbers the calls among them, so that the order of their goroutines does not change the run.
+func (n *Node) leaving(messages []outgoing) []outgoing {
+	argsOf := func(message outgoing) []byte {
+		if call, isCall := message.body.(*pendingCall); isCall {
+			return call.body.Args
+		}
+		return nil
+	}
+	slices.SortStableFunc(messages, func(one, other outgoing) int {
+		return cmp.Or(cmp.Compare(one.dest, other.dest), bytes.Compare(argsOf(one), argsOf(other)))
+	})
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	for at, message := range messages {
+		if call, isCall := message.body.(*pendingCall); isCall {
+			n.counts[message.dest]++
+			call.key = callKey{message.dest, n.firstID + n.counts[message.dest]}
+			if !call.isOver {
+				n.calls[call.key] = call
+			}
+			body := call.body
+			body.MsgID = call.key.id
+			messages[at].body = body
+		}
+	}
+	return messages
+}
+
+// receiveReply drops a reply that is repeated or too late.
+func (n *Node) receiveReply(message incoming, line []byte) {
+	n.mu.Lock()
+	call := n.calls[callKey{message.Src, message.Body.InReplyTo}]
+	n.mu.Unlock()
+	if call != nil {
+		n.finishCall(call, line)
+	}
+}
+
+// finishCall ends a call with the line of its reply, or with nil after its timeout. Whichever comes second is dropped.
+func (n *Node) finishCall(call *pendingCall, line []byte) {
+	n.mu.Lock()
+	wasOver := call.isOver
+	call.isOver = true
+	delete(n.calls, call.key)
+	n.mu.Unlock()
+	if !wasOver {
 		call.timer.Stop()
 		call.reply.put(line)
 	}
@@ -281,31 +355,6 @@ func (n *Node) handle(line []byte) {
 		}
 	}
 	n.send(message.Src, answer)
-}
-
-func (n *Node) send(dest string, body any) {
-	n.mu.Lock()
-	n.outbox = append(n.outbox, outgoing{dest, body})
-	n.mu.Unlock()
-	select {
-	case n.hasOutput <- struct{}{}:
-	default:
-	}
-}
-
-// warnOnce writes a warning to the node's log, and below the verdict.
-func (n *Node) warnOnce(warning string) {
-	if _, isKnown := n.warnings.LoadOrStore(warning, true); !isKnown {
-		fmt.Fprintf(os.Stderr, "%s has a warning: %s\n", n.ID, warning)
-		n.addCaveat(warning)
-	}
-}
-
-// addCaveat puts a sentence below the verdict.
-func (n *Node) addCaveat(text string) {
-	if n.hasBench {
-		n.send("bench", map[string]any{"type": "caveat", "caveat": text})
-	}
 }
 
 // ---- The requests of clients, and a key-value store for them. ----
@@ -693,24 +742,21 @@ func visitInterfaces(value reflect.Value, path string, mayChange bool, visit fun
 	}
 }
 
-// readAgain reads the slices and maps in the arguments of a call, so that the race detector notices if they have changed meanwhile.
-func readAgain(value reflect.Value) {
+// readElements reads the slices and maps in the arguments of a call, for the race detector to see. It returns whether there are any.
+func readElements(value reflect.Value) (hasElements bool) {
 	switch value.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		readAgain(value.Elem())
+		return readElements(value.Elem())
 	case reflect.Struct:
 		for at := range value.NumField() {
-			if isSentField(value.Type().Field(at)) {
-				readAgain(value.Field(at))
-			}
+			hasElements = value.Field(at).CanInterface() && readElements(value.Field(at)) || hasElements
 		}
 	case reflect.Slice:
-		if value.Len() > 0 {
-			reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value)
-		}
+		return value.Len() > 0 && reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value) > 0
 	case reflect.Map:
-		value.MapKeys()
+		return len(value.MapKeys()) > 0
 	}
+	return hasElements
 }
 
 func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
@@ -718,15 +764,12 @@ func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
 		return nil
 	}
 	for at := range kind.NumField() {
-		if field := kind.Field(at); isSentField(field) {
+		field := kind.Field(at)
+		if (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-" {
 			fields = append(fields, field)
 		}
 	}
 	return fields
-}
-
-func isSentField(field reflect.StructField) bool {
-	return (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-"
 }
 
 func encodesItself(kind reflect.Type) bool {
@@ -796,7 +839,8 @@ func (link stdio) receive() ([]byte, incoming) {
 	var message incoming
 	// Most lines are wakes, and the race detector makes JSON slow.
 	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
-		return line, incoming{Src: "bench", At: numberAfter(rest, `"at":`), DelayMsMax: numberAfter(rest, `"delay_max":`)}
+		at, delayMsMax, pollMs := numberAfter(rest, `"at":`), numberAfter(rest, `"delay_max":`), numberAfter(rest, `"poll":`)
+		return line, incoming{Src: "bench", At: at, DelayMsMax: delayMsMax, PollMs: pollMs}
 	}
 	// A client's request may use the name of one of these fields for another type.
 	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
@@ -897,8 +941,8 @@ func (box *mailbox) take() []byte {
 
 // ---- Virtual time: the node acts in turns. ----
 
-// wakeEvery is how late a message may leave after a timer has ended. Go does not tell when its next timer ends, so the node asks the
-// bench for a turn this often.
+// wakeEvery is how late a message may leave after a timer has ended. Go does not reveal when its next timer ends, so the node asks the
+// bench for a turn this often, unless the bench allows a longer wait.
 const wakeEvery = 10 * time.Millisecond
 
 const noRaceDetector = "This run was without Go's race detector. Adrift uses it if you give it the .go file, and this machine has a C compiler."
@@ -910,17 +954,17 @@ var adriftScheduler interface {
 	NoteChange()
 	ResumeOne() bool
 	ReportDelays(report func(id int, place, before string, isOver bool)) (isDelaying bool)
-	ReportWaits(durationMin time.Duration, report func(waiter, holder, file string, line int))
+	ReportWaits(durationMin time.Duration, report func(waiter, holder int, file string, line int))
 } = withoutScheduler{}
 
 type withoutScheduler struct{}
 
-func (withoutScheduler) Begin(uint64)                                                 {}
-func (withoutScheduler) AllowDelays(int64, int64)                                     {}
-func (withoutScheduler) NoteChange()                                                  {}
-func (withoutScheduler) ResumeOne() bool                                              { return false }
-func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool            { return false }
-func (withoutScheduler) ReportWaits(time.Duration, func(string, string, string, int)) {}
+func (withoutScheduler) Begin(uint64)                                           {}
+func (withoutScheduler) AllowDelays(int64, int64)                               {}
+func (withoutScheduler) NoteChange()                                            {}
+func (withoutScheduler) ResumeOne() bool                                        { return false }
+func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool      { return false }
+func (withoutScheduler) ReportWaits(time.Duration, func(int, int, string, int)) {}
 
 // runInVirtualTime runs the program in a bubble of testing/synctest. A bubble has its own clock, which moves only when all of its
 // goroutines wait.
@@ -967,7 +1011,7 @@ func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
 	t.startProgram(start)
 	t.settle()
 	for message := first; ; {
-		link.write(t.ID, t.endTurn(message.At+wakeEvery.Milliseconds())...)
+		link.write(t.ID, t.endTurn(message.At+max(message.PollMs, wakeEvery.Milliseconds()))...)
 		turnPhases.Add(1)
 		var line []byte
 		line, message = link.receive()
@@ -1027,7 +1071,7 @@ func (t *turnTaker) beginTurn(delayMsMax int64) {
 
 func (t *turnTaker) deliver(message incoming, line []byte) {
 	if message.Body.InReplyTo != 0 {
-		t.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+		t.receiveReply(message, line)
 	} else {
 		t.handling.put(line)
 	}
@@ -1075,18 +1119,19 @@ type delayLine struct {
 // takeReported holds messages back while they may depend on a change that is not reported yet. That is so while the function of Watch
 // waits. Without Watch, a delay may have come between a change and its report.
 func (t *turnTaker) takeReported() []outgoing {
-	messages := t.takeOutbox()
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.isObserving.Load() && !(t.observe == nil && t.reported.isKnown && t.isDelaying) {
+	isReporting := t.reported.isKnown
+	t.mu.Unlock()
+	messages := t.takeOutbox()
+	if !t.isObserving.Load() && !(t.observe == nil && isReporting && t.isDelaying) {
 		t.heldSince = time.Time{}
-		// The order of goroutines that send to different peers then does not change the run.
-		slices.SortStableFunc(messages, func(one, other outgoing) int { return cmp.Compare(one.dest, other.dest) })
-		return messages
+		return t.leaving(messages)
 	}
-	t.outbox = only(messages, func(each outgoing) bool { return each.dest != "bench" })
-	if len(t.outbox) > 0 && t.heldSince.IsZero() {
-		t.heldSince = time.Now()
+	for _, each := range only(messages, func(each outgoing) bool { return each.dest != "bench" }) {
+		t.send(each.dest, each.body)
+		if t.heldSince.IsZero() {
+			t.heldSince = time.Now()
+		}
 	}
 	return only(messages, func(each outgoing) bool { return each.dest == "bench" })
 }
@@ -1103,7 +1148,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	go n.keepWriting(link)
 	for {
 		if line, message := link.receive(); message.Body.InReplyTo != 0 {
-			n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+			n.receiveReply(message, line)
 		} else {
 			go n.handle(line)
 		}
@@ -1114,7 +1159,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 func (n *Node) keepWriting(link stdio) {
 	ticks := time.Tick(wakeEvery)
 	for {
-		messages := n.takeOutbox()
+		messages := n.leaving(n.takeOutbox())
 		if n.hasBench {
 			n.observeRaft()
 			reports, saved := n.takeState()
@@ -1187,7 +1232,7 @@ type lockWatch struct {
 func (w *lockWatch) check(t *turnTaker) {
 	const heldMax, checkEvery = 100 * time.Millisecond, time.Second
 	w.isOverdue = false
-	adriftScheduler.ReportWaits(time.Second, func(string, string, string, int) { w.isOverdue = true })
+	adriftScheduler.ReportWaits(time.Second, func(int, int, string, int) { w.isOverdue = true })
 	isHeld := !t.heldSince.IsZero() && time.Since(t.heldSince) >= heldMax
 	if t.isDelaying || !w.isOverdue && !isHeld || time.Now().Before(w.nextCheck) {
 		return
@@ -1216,13 +1261,13 @@ type lockWait struct {
 }
 
 func lockWaitsAmong(all []goroutine, stillFor time.Duration) (waits []lockWait) {
-	find := func(id string) goroutine {
+	find := func(id int) goroutine {
 		if at := slices.IndexFunc(all, func(each goroutine) bool { return each.id == id }); at >= 0 {
 			return all[at]
 		}
 		return goroutine{}
 	}
-	adriftScheduler.ReportWaits(stillFor, func(waiter, holder, file string, line int) {
+	adriftScheduler.ReportWaits(stillFor, func(waiter, holder int, file string, line int) {
 		wait := lockWait{find(waiter), find(holder)}
 		wait.holder.lock = place{file, line}
 		waits = append(waits, wait)
@@ -1249,7 +1294,7 @@ func dieOfDeadlock(waits []lockWait) {
 	var returns []string
 	for _, wait := range waits {
 		waiters = append(waiters, wait.waiter)
-		if wait.holder.id != "" {
+		if wait.holder.id != 0 {
 			holders = append(holders, wait.holder)
 		} else {
 			returns = append(returns, returnsThatKeep(wait.holder.lock)...)
@@ -1271,10 +1316,10 @@ func dieOfDeadlock(waits []lockWait) {
 // watchLocks finds a deadlock in real time, where the holders of locks are unknown: a handler or the function of Watch waits for
 // a lock at every check for ten seconds, in which none of those returns.
 func watchLocks() {
-	finished, checks := int64(0), map[string]time.Duration{}
+	finished, checks := int64(0), map[int]time.Duration{}
 	for range time.Tick(time.Second) {
 		earlier := checks
-		checks = map[string]time.Duration{}
+		checks = map[int]time.Duration{}
 		if now := finishedHandlers.Load(); now != finished {
 			finished = now
 			continue
@@ -1308,9 +1353,10 @@ func die(problem string, sentences []string) {
 
 // A goroutine is an entry of Go's dump of all stacks.
 type goroutine struct {
-	id, state string
-	places    []place // the program's own lines, the innermost call first
-	lock      place   // where it has taken a lock that it holds, if that is known
+	id     int
+	state  string
+	places []place // the program's own lines, the innermost call first
+	lock   place   // where it has taken a lock that it holds, if that is known
 
 	isInCall, isInQueue, isHandler, isObserver bool
 }
@@ -1330,7 +1376,7 @@ func describeAll(all []goroutine) (sentences []string) {
 	for _, each := range all {
 		if deed := each.describe(); !slices.Contains(deeds, deed) {
 			deeds = append(deeds, deed)
-			sentences = append(sentences, fmt.Sprintf("Goroutine %s %s", each.id, deed))
+			sentences = append(sentences, fmt.Sprintf("Goroutine %d %s", each.id, deed))
 		}
 	}
 	return sentences
@@ -1351,6 +1397,8 @@ func (g goroutine) activity() string {
 	switch {
 	case g.waitsForLock():
 		return "waits for a lock"
+	case g.isInCall && g.isActive():
+		return "has made the call"
 	case g.isInCall:
 		return "waits for the reply to its call"
 	case g.isIn("sleep"):
@@ -1414,19 +1462,25 @@ var (
 )
 
 // allGoroutines returns all but the caller.
-func allGoroutines() (all []goroutine) {
+func allGoroutines() []goroutine {
+	return dumpGoroutines(true)[1:]
+}
+
+// dumpGoroutines returns the caller first.
+func dumpGoroutines(withOthers bool) (all []goroutine) {
 	dump := make([]byte, 4<<20)
 	_, libraryFile, _, _ := runtime.Caller(0)
 	// Go's own files are beside that of any of its functions.
 	sprint := reflect.ValueOf(fmt.Sprint).Pointer()
 	sprintFile, _ := runtime.FuncForPC(sprint).FileLine(sprint)
 	goRoot := strings.TrimSuffix(sprintFile, "fmt/print.go")
-	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, true)], []byte("\n\n"))[1:] {
+	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, withOthers)], []byte("\n\n")) {
 		heading := dumpHeading.FindStringSubmatch(string(entry))
 		if heading == nil {
 			continue
 		}
-		each := goroutine{id: heading[1], state: heading[2]}
+		each := goroutine{state: heading[2]}
+		each.id, _ = strconv.Atoi(heading[1])
 		for _, frame := range dumpFrame.FindAllStringSubmatch(string(entry), -1) {
 			function, file := frame[1], frame[2]
 			line, _ := strconv.Atoi(frame[3])

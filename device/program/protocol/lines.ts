@@ -32,8 +32,17 @@ export type UncheckedLine = { readonly type?: BenchLine["type"] } & { readonly [
 
 type FieldOf<Union> = Union extends unknown ? keyof Union : never;
 
-/** The last fields of a line that begins a turn, in ms: the longest delay of a goroutine, how far the wall clock is ahead, and the virtual time. */
-export type TurnTimes = { readonly delay_max?: number; readonly skew?: number; readonly at: number };
+/** The last fields of a line that begins a turn, all in ms. */
+export type TurnTimes = {
+  /** How long a program with threads may wait before it asks for a turn, to see whether a timer has ended. */
+  readonly poll?: number;
+  /** The longest delay of a goroutine that may begin in this turn. */
+  readonly delay_max?: number;
+  /** How far the wall clock is ahead. */
+  readonly skew?: number;
+  /** The virtual time. */
+  readonly at: number;
+};
 
 /** The body of a turn that the bench begins itself, for a timer or for sockets. */
 export type Wake =

@@ -149,9 +149,8 @@ export class ProcessHost implements Host {
     }
     // Time would stand still if a node could answer each wake with another one for the same instant.
     this.#open = { begun, messages: [], wakeMsMin: line === null ? atMs + 1 : 0, length: 0, done };
-    const delayMsMax = this.#hasThreads ? (this.#listener.delayMsMax?.() ?? 0) : 0;
     const times: TurnTimes = {
-      ...(delayMsMax > 0 && { delay_max: delayMsMax }),
+      ...(this.#hasThreads && this.#listener.lag?.()),
       ...(this.#command.hasWallClock && { skew: clockMs - atMs }),
       at: atMs,
     };

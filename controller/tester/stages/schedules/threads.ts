@@ -11,6 +11,8 @@ const plotsForCalls: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
   split: [
     // A deposed leader's calls time out after it has learned of the new term.
     [3, "cut:A,write:A,elect:B,agree,wait,wait,wait,cut:AC,wait"],
+    // Its entries are replaced while calls with them are under way.
+    [3, "cut:A,writes:A,elect:B,write:B,heal,wait,wait,wait,wait"],
     // A leader loses its entries and is elected again. Only then does the first reply to those entries arrive.
     [
       5,
@@ -21,7 +23,18 @@ const plotsForCalls: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
 };
 
 /** In each, something changes on a node while one of its goroutines may be held up between two steps. */
-const plotsForDelays: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {};
+const plotsForDelays: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
+  // Rivals ask for votes, and newer terms arrive at winners.
+  elect: [[3, `busy,cut:A,rivals,elect:B,heal${",rivals,elect:A".repeat(4)}`, 6]],
+  replicate: [
+    // Requests arrive while entries are applied.
+    [3, "busy,load,load,load,load", 3],
+    // Only a comparison of the stores shows in which order each node has applied its entries.
+    [3, "busy,writes:A,wait,wait,audit:ABC", 6],
+  ],
+  // A leader with requests under way is deposed by a refusal, which leaves its log as it is.
+  split: [[3, `busy${",cut:A,elect:B,write:B,writes:A,cut:AC,wait,heal,agree,elect:A".repeat(3)}`, 12]],
+};
 
 /** Adapts the cases of a stage. The aimed ones stay without delays, which could make them miss their aim. */
 export function casesForThreads(

@@ -18,9 +18,10 @@ import (
 
 // A goroutine is an entry of Go's dump of all stacks.
 type goroutine struct {
-	id, state string
-	places    []place // the program's own lines, the innermost call first
-	lock      place   // where it has taken a lock that it holds, if that is known
+	id     int
+	state  string
+	places []place // the program's own lines, the innermost call first
+	lock   place   // where it has taken a lock that it holds, if that is known
 
 	isInCall, isInQueue, isHandler, isObserver bool
 }
@@ -40,7 +41,7 @@ func describeAll(all []goroutine) (sentences []string) {
 	for _, each := range all {
 		if deed := each.describe(); !slices.Contains(deeds, deed) {
 			deeds = append(deeds, deed)
-			sentences = append(sentences, fmt.Sprintf("Goroutine %s %s", each.id, deed))
+			sentences = append(sentences, fmt.Sprintf("Goroutine %d %s", each.id, deed))
 		}
 	}
 	return sentences
@@ -61,6 +62,8 @@ func (g goroutine) activity() string {
 	switch {
 	case g.waitsForLock():
 		return "waits for a lock"
+	case g.isInCall && g.isActive():
+		return "has made the call"
 	case g.isInCall:
 		return "waits for the reply to its call"
 	case g.isIn("sleep"):
@@ -124,19 +127,25 @@ var (
 )
 
 // allGoroutines returns all but the caller.
-func allGoroutines() (all []goroutine) {
+func allGoroutines() []goroutine {
+	return dumpGoroutines(true)[1:]
+}
+
+// dumpGoroutines returns the caller first.
+func dumpGoroutines(withOthers bool) (all []goroutine) {
 	dump := make([]byte, 4<<20)
 	_, libraryFile, _, _ := runtime.Caller(0)
 	// Go's own files are beside that of any of its functions.
 	sprint := reflect.ValueOf(fmt.Sprint).Pointer()
 	sprintFile, _ := runtime.FuncForPC(sprint).FileLine(sprint)
 	goRoot := strings.TrimSuffix(sprintFile, "fmt/print.go")
-	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, true)], []byte("\n\n"))[1:] {
+	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, withOthers)], []byte("\n\n")) {
 		heading := dumpHeading.FindStringSubmatch(string(entry))
 		if heading == nil {
 			continue
 		}
-		each := goroutine{id: heading[1], state: heading[2]}
+		each := goroutine{state: heading[2]}
+		each.id, _ = strconv.Atoi(heading[1])
 		for _, frame := range dumpFrame.FindAllStringSubmatch(string(entry), -1) {
 			function, file := frame[1], frame[2]
 			line, _ := strconv.Atoi(frame[3])

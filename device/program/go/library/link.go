@@ -29,7 +29,8 @@ func (link stdio) receive() ([]byte, incoming) {
 	var message incoming
 	// Most lines are wakes, and the race detector makes JSON slow.
 	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
-		return line, incoming{Src: "bench", At: numberAfter(rest, `"at":`), DelayMsMax: numberAfter(rest, `"delay_max":`)}
+		at, delayMsMax, pollMs := numberAfter(rest, `"at":`), numberAfter(rest, `"delay_max":`), numberAfter(rest, `"poll":`)
+		return line, incoming{Src: "bench", At: at, DelayMsMax: delayMsMax, PollMs: pollMs}
 	}
 	// A client's request may use the name of one of these fields for another type.
 	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {

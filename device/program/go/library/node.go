@@ -1,4 +1,4 @@
-// The node: its start, its calls, and its saved state.
+// The node: its start, and its saved state.
 
 package main
 
@@ -7,7 +7,6 @@ import (
 	"bytes"
 	"encoding/gob"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"hash/fnv"
 	"math/rand"
@@ -43,21 +42,8 @@ type Node struct {
 	saved     json.RawMessage
 	isSaving  bool
 	firstID   int64
-	counts    map[string]int64 // the calls to each peer
-	calls     map[callKey]pendingCall
-}
-
-// ErrNoReply is the error of a call that has timed out. The peer may have handled it, or may still do so.
-var ErrNoReply = errors.New("no reply")
-
-type callKey struct {
-	peer string
-	id   int64
-}
-
-type pendingCall struct {
-	reply *mailbox
-	timer *time.Timer
+	counts    map[string]int64         // the calls to each peer
+	calls     map[callKey]*pendingCall // those that have left, and not ended
 }
 
 type outgoing struct {
@@ -69,6 +55,7 @@ type incoming struct {
 	Src        string  `json:"src"`
 	At         int64   `json:"at"`
 	DelayMsMax int64   `json:"delay_max"` // how long a goroutine may be delayed in this turn
+	PollMs     int64   `json:"poll"`      // how late the next turn may be
 	Body       rpcBody `json:"body"`
 }
 
@@ -137,53 +124,8 @@ func newNode(link stdio) (*Node, incoming) {
 		// A late reply to a call from before a crash must not match a new call.
 		firstID: rand.Int63n(1<<20) * 1e9,
 		counts:  map[string]int64{},
-		calls:   map[callKey]pendingCall{},
+		calls:   map[callKey]*pendingCall{},
 	}, first
-}
-
-// Handle runs handler in a new goroutine for each call of method. It is a func(args A, reply *R), where A may be a pointer too.
-// It may return an error, which Call then returns.
-func (n *Node) Handle(method string, handler any) {
-	kind := reflect.TypeOf(handler)
-	isValid := kind != nil && kind.Kind() == reflect.Func && kind.NumIn() == 2 && kind.In(1).Kind() == reflect.Pointer
-	if !isValid || kind.NumOut() > 1 || kind.NumOut() == 1 && kind.Out(0) != reflect.TypeFor[error]() {
-		panic(fmt.Sprintf("the handler of %s is a %v, but must be a func(args A, reply *R), and may return an error", method, kind))
-	}
-	n.handlers[method] = reflect.ValueOf(handler)
-}
-
-// Call runs a handler of a peer, waits for it, and fills reply, which is a pointer. Both are sent as JSON, so only exported fields
-// arrive. A value in an interface keeps its type if gob knows that, as after gob.Register. Calls can be lost, late or repeated.
-//
-// Call may read args until it returns, so pass a copy of a slice that may change. Never hold the lock of Watch during a call.
-func (n *Node) Call(peer, method string, args, reply any) error {
-	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
-		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
-	}
-	body := rpcBody{Type: method}
-	body.Args, body.Gobs = n.encode(args)
-	box := n.newMailbox()
-	n.mu.Lock()
-	n.counts[peer]++
-	body.MsgID = n.firstID + n.counts[peer]
-	key := callKey{peer, body.MsgID}
-	n.calls[key] = pendingCall{box, time.AfterFunc(n.CallTimeout, func() { n.finishCall(key, nil) })}
-	n.mu.Unlock()
-	n.send(peer, body)
-
-	line := box.take()
-	// Before anything that the race detector could take for synchronization with a goroutine that has changed args.
-	readAgain(reflect.ValueOf(args))
-	if len(line) == 0 {
-		return ErrNoReply
-	}
-	var answer incoming
-	mustDecode(line, &answer)
-	if answer.Body.Type == "error" {
-		return errors.New(answer.Body.Text)
-	}
-	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
-	return nil
 }
 
 // Save replaces the state that survives a crash. It is encoded as in Call, and stored before any later call or reply leaves.
@@ -217,53 +159,6 @@ func (n *Node) Load(state any) bool {
 type savedWithGobs struct {
 	Gobs  gobsByPath      `json:"adrift_gobs"`
 	State json.RawMessage `json:"state"`
-}
-
-// finishCall ends a call with the line of its reply, or with nil after its timeout. Whichever comes second is dropped.
-func (n *Node) finishCall(key callKey, line []byte) {
-	n.mu.Lock()
-	call, isPending := n.calls[key]
-	delete(n.calls, key)
-	n.mu.Unlock()
-	if isPending {
-		call.timer.Stop()
-		call.reply.put(line)
-	}
-}
-
-// handle answers a peer's call or a client's request.
-func (n *Node) handle(line []byte) {
-	defer finishedHandlers.Add(1)
-	var message incoming
-	mustDecode(line, &message)
-	method := message.Body.Type
-	answer := rpcBody{Type: "error", InReplyTo: message.Body.MsgID}
-	handler, isKnown := n.handlers[method]
-	switch isCall := slices.Contains(n.IDs, message.Src); {
-	case !isCall && n.serve != nil:
-		var request Request
-		mustDecode(line, &request)
-		n.Answer(request, n.serve(request))
-		return
-	case !isCall || !isKnown:
-		answer.Code, answer.Text = NotSupported, fmt.Sprintf("%s has no handler for %q.", n.ID, method)
-		fmt.Fprintln(os.Stderr, answer.Text)
-	default:
-		args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
-		decodeWithGobs(message.Body.Args, message.Body.Gobs, args.Interface())
-		results := handler.Call([]reflect.Value{args.Elem(), reply})
-		if len(results) == 1 && !results[0].IsNil() {
-			answer.Code, answer.Text = unknownOutcome, fmt.Sprint(results[0])
-		} else {
-			answer.Type = method + "_ok"
-			answer.Reply, answer.Gobs = n.encode(reply.Interface())
-		}
-		if !n.isVirtual && n.hasBench {
-			// At once, because another call could soon raise the term, and so hide a vote.
-			n.observeRaft()
-		}
-	}
-	n.send(message.Src, answer)
 }
 
 func (n *Node) send(dest string, body any) {

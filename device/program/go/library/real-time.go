@@ -17,7 +17,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	go n.keepWriting(link)
 	for {
 		if line, message := link.receive(); message.Body.InReplyTo != 0 {
-			n.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+			n.receiveReply(message, line)
 		} else {
 			go n.handle(line)
 		}
@@ -28,7 +28,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 func (n *Node) keepWriting(link stdio) {
 	ticks := time.Tick(wakeEvery)
 	for {
-		messages := n.takeOutbox()
+		messages := n.leaving(n.takeOutbox())
 		if n.hasBench {
 			n.observeRaft()
 			reports, saved := n.takeState()

@@ -94,24 +94,21 @@ func visitInterfaces(value reflect.Value, path string, mayChange bool, visit fun
 	}
 }
 
-// readAgain reads the slices and maps in the arguments of a call, so that the race detector notices if they have changed meanwhile.
-func readAgain(value reflect.Value) {
+// readElements reads the slices and maps in the arguments of a call, for the race detector to see. It returns whether there are any.
+func readElements(value reflect.Value) (hasElements bool) {
 	switch value.Kind() {
 	case reflect.Pointer, reflect.Interface:
-		readAgain(value.Elem())
+		return readElements(value.Elem())
 	case reflect.Struct:
 		for at := range value.NumField() {
-			if isSentField(value.Type().Field(at)) {
-				readAgain(value.Field(at))
-			}
+			hasElements = value.Field(at).CanInterface() && readElements(value.Field(at)) || hasElements
 		}
 	case reflect.Slice:
-		if value.Len() > 0 {
-			reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value)
-		}
+		return value.Len() > 0 && reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value) > 0
 	case reflect.Map:
-		value.MapKeys()
+		return len(value.MapKeys()) > 0
 	}
+	return hasElements
 }
 
 func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
@@ -119,15 +116,12 @@ func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
 		return nil
 	}
 	for at := range kind.NumField() {
-		if field := kind.Field(at); isSentField(field) {
+		field := kind.Field(at)
+		if (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-" {
 			fields = append(fields, field)
 		}
 	}
 	return fields
-}
-
-func isSentField(field reflect.StructField) bool {
-	return (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-"
 }
 
 func encodesItself(kind reflect.Type) bool {

@@ -3,7 +3,6 @@
 package main
 
 import (
-	"cmp"
 	"encoding/json"
 	"os"
 	"slices"
@@ -15,8 +14,8 @@ import (
 	"time"
 )
 
-// wakeEvery is how late a message may leave after a timer has ended. Go does not tell when its next timer ends, so the node asks the
-// bench for a turn this often.
+// wakeEvery is how late a message may leave after a timer has ended. Go does not reveal when its next timer ends, so the node asks the
+// bench for a turn this often, unless the bench allows a longer wait.
 const wakeEvery = 10 * time.Millisecond
 
 const noRaceDetector = "This run was without Go's race detector. Adrift uses it if you give it the .go file, and this machine has a C compiler."
@@ -28,17 +27,17 @@ var adriftScheduler interface {
 	NoteChange()
 	ResumeOne() bool
 	ReportDelays(report func(id int, place, before string, isOver bool)) (isDelaying bool)
-	ReportWaits(durationMin time.Duration, report func(waiter, holder, file string, line int))
+	ReportWaits(durationMin time.Duration, report func(waiter, holder int, file string, line int))
 } = withoutScheduler{}
 
 type withoutScheduler struct{}
 
-func (withoutScheduler) Begin(uint64)                                                 {}
-func (withoutScheduler) AllowDelays(int64, int64)                                     {}
-func (withoutScheduler) NoteChange()                                                  {}
-func (withoutScheduler) ResumeOne() bool                                              { return false }
-func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool            { return false }
-func (withoutScheduler) ReportWaits(time.Duration, func(string, string, string, int)) {}
+func (withoutScheduler) Begin(uint64)                                           {}
+func (withoutScheduler) AllowDelays(int64, int64)                               {}
+func (withoutScheduler) NoteChange()                                            {}
+func (withoutScheduler) ResumeOne() bool                                        { return false }
+func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool      { return false }
+func (withoutScheduler) ReportWaits(time.Duration, func(int, int, string, int)) {}
 
 // runInVirtualTime runs the program in a bubble of testing/synctest. A bubble has its own clock, which moves only when all of its
 // goroutines wait.
@@ -85,7 +84,7 @@ func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
 	t.startProgram(start)
 	t.settle()
 	for message := first; ; {
-		link.write(t.ID, t.endTurn(message.At+wakeEvery.Milliseconds())...)
+		link.write(t.ID, t.endTurn(message.At+max(message.PollMs, wakeEvery.Milliseconds()))...)
 		turnPhases.Add(1)
 		var line []byte
 		line, message = link.receive()
@@ -145,7 +144,7 @@ func (t *turnTaker) beginTurn(delayMsMax int64) {
 
 func (t *turnTaker) deliver(message incoming, line []byte) {
 	if message.Body.InReplyTo != 0 {
-		t.finishCall(callKey{message.Src, message.Body.InReplyTo}, line)
+		t.receiveReply(message, line)
 	} else {
 		t.handling.put(line)
 	}
@@ -193,18 +192,19 @@ type delayLine struct {
 // takeReported holds messages back while they may depend on a change that is not reported yet. That is so while the function of Watch
 // waits. Without Watch, a delay may have come between a change and its report.
 func (t *turnTaker) takeReported() []outgoing {
-	messages := t.takeOutbox()
 	t.mu.Lock()
-	defer t.mu.Unlock()
-	if !t.isObserving.Load() && !(t.observe == nil && t.reported.isKnown && t.isDelaying) {
+	isReporting := t.reported.isKnown
+	t.mu.Unlock()
+	messages := t.takeOutbox()
+	if !t.isObserving.Load() && !(t.observe == nil && isReporting && t.isDelaying) {
 		t.heldSince = time.Time{}
-		// The order of goroutines that send to different peers then does not change the run.
-		slices.SortStableFunc(messages, func(one, other outgoing) int { return cmp.Compare(one.dest, other.dest) })
-		return messages
+		return t.leaving(messages)
 	}
-	t.outbox = only(messages, func(each outgoing) bool { return each.dest != "bench" })
-	if len(t.outbox) > 0 && t.heldSince.IsZero() {
-		t.heldSince = time.Now()
+	for _, each := range only(messages, func(each outgoing) bool { return each.dest != "bench" }) {
+		t.send(each.dest, each.body)
+		if t.heldSince.IsZero() {
+			t.heldSince = time.Now()
+		}
 	}
 	return only(messages, func(each outgoing) bool { return each.dest == "bench" })
 }

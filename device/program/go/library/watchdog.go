@@ -62,7 +62,7 @@ type lockWatch struct {
 func (w *lockWatch) check(t *turnTaker) {
 	const heldMax, checkEvery = 100 * time.Millisecond, time.Second
 	w.isOverdue = false
-	adriftScheduler.ReportWaits(time.Second, func(string, string, string, int) { w.isOverdue = true })
+	adriftScheduler.ReportWaits(time.Second, func(int, int, string, int) { w.isOverdue = true })
 	isHeld := !t.heldSince.IsZero() && time.Since(t.heldSince) >= heldMax
 	if t.isDelaying || !w.isOverdue && !isHeld || time.Now().Before(w.nextCheck) {
 		return
@@ -91,13 +91,13 @@ type lockWait struct {
 }
 
 func lockWaitsAmong(all []goroutine, stillFor time.Duration) (waits []lockWait) {
-	find := func(id string) goroutine {
+	find := func(id int) goroutine {
 		if at := slices.IndexFunc(all, func(each goroutine) bool { return each.id == id }); at >= 0 {
 			return all[at]
 		}
 		return goroutine{}
 	}
-	adriftScheduler.ReportWaits(stillFor, func(waiter, holder, file string, line int) {
+	adriftScheduler.ReportWaits(stillFor, func(waiter, holder int, file string, line int) {
 		wait := lockWait{find(waiter), find(holder)}
 		wait.holder.lock = place{file, line}
 		waits = append(waits, wait)
@@ -124,7 +124,7 @@ func dieOfDeadlock(waits []lockWait) {
 	var returns []string
 	for _, wait := range waits {
 		waiters = append(waiters, wait.waiter)
-		if wait.holder.id != "" {
+		if wait.holder.id != 0 {
 			holders = append(holders, wait.holder)
 		} else {
 			returns = append(returns, returnsThatKeep(wait.holder.lock)...)
@@ -146,10 +146,10 @@ func dieOfDeadlock(waits []lockWait) {
 // watchLocks finds a deadlock in real time, where the holders of locks are unknown: a handler or the function of Watch waits for
 // a lock at every check for ten seconds, in which none of those returns.
 func watchLocks() {
-	finished, checks := int64(0), map[string]time.Duration{}
+	finished, checks := int64(0), map[int]time.Duration{}
 	for range time.Tick(time.Second) {
 		earlier := checks
-		checks = map[string]time.Duration{}
+		checks = map[int]time.Duration{}
 		if now := finishedHandlers.Load(); now != finished {
 			finished = now
 			continue

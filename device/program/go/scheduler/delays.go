@@ -11,6 +11,7 @@ package scheduler
 import (
 	"bytes"
 	"runtime"
+	"strconv"
 	"sync"
 	"time"
 )
@@ -24,13 +25,13 @@ var (
 	seed       uint64
 	turn       uint64
 	delayMsMax uint64 // 0 while no delay may begin
-	delays     *delay // in the order of their beginning, until their end is reported
+	delays     *delay // until their end is reported; ordered by goroutine, since Go starts those in any order but numbers them in turn
 	delayCount int
 )
 
 // A delay holds up one goroutine.
 type delay struct {
-	id            int
+	id, goroutine int
 	place, before string
 	end           time.Time
 	endsAtChange  bool // whether it ends early when the node changes its role or term
@@ -40,11 +41,36 @@ type delay struct {
 	next          *delay
 }
 
-// With only some places delayed in a run, the others run ahead of them. Each place draws its chance from this list, in 16ths.
-var chances = [...]uint64{0, 0, 0, 0, 1, 1, 4, 8}
+// A site has the history of the places with one hash.
+type site struct {
+	turn    uint64    // the last turn in which a goroutine has passed it
+	passed  time.Time // the time of that turn
+	chances uint64    // those of that turn
+}
 
-// Each delay draws its upper bound from this list, in 100ths of the longest.
-var scales = [...]uint64{2, 10, 30, 100}
+var sites [1024]site
+
+// chancesAt returns the chances of a delay at a place, in 16ths. In each process, half of the places have none, so that they run
+// ahead of the others, and a few are slow. At the rest, the chances grow while no goroutine passes. Otherwise timers and heartbeats
+// would get nearly all delays.
+//
+//go:norace
+func chancesAt(ofPlace uint64) uint64 {
+	const chancesMax = 8
+	switch kind := ofPlace % 8; {
+	case kind < 4:
+		return 0
+	case kind == 4:
+		return chancesMax
+	}
+	own := &sites[ofPlace/8%uint64(len(sites))]
+	if own.turn != turn {
+		now := time.Now()
+		own.chances = uint64(min(chancesMax, 1+now.Sub(own.passed)/(100*time.Millisecond)))
+		own.turn, own.passed = turn, now
+	}
+	return own.chances
+}
 
 // Pause may delay the calling goroutine. The rewriter inserts its calls, such as Pause("raft.go:12", "lock").
 //
@@ -66,21 +92,31 @@ func Pause(place, before string) {
 		ofPlace = mix(ofPlace, uint64(place[at]))
 	}
 	draw := mix(ofPlace, turn)
-	if draw%16 >= chances[ofPlace%uint64(len(chances))] {
+	if draw%16 >= chancesAt(ofPlace) {
 		return
 	}
-	if _, isInBubble := identify(); !isInBubble {
+	goroutine, isInBubble := identify()
+	if !isInBubble {
 		return
 	}
-	ms := 1 + mix(draw, 1)%(1+delayMsMax*scales[mix(draw, 2)%uint64(len(scales))]/100)
 	delayCount++
-	own := &delay{id: delayCount, place: place, before: before, endsAtChange: mix(draw, 3)%2 == 0}
-	own.end, own.resumed.L = time.Now().Add(time.Duration(ms)*time.Millisecond), &guard
-	last := &delays
-	for *last != nil {
-		last = &(*last).next
+	own := &delay{id: delayCount, goroutine: goroutine, place: place, before: before}
+	// Most bugs need a goroutine to continue just after its node was deposed, or as late as possible.
+	ms := delayMsMax
+	switch mix(draw, 1) % 4 {
+	case 0:
+		own.endsAtChange = true
+	case 1:
+		ms = 1 + mix(draw, 2)%delayMsMax
+	case 2:
+		ms = 1 + mix(draw, 2)%(1+delayMsMax/10)
 	}
-	*last = own
+	own.end, own.resumed.L = time.Now().Add(time.Duration(ms)*time.Millisecond), &guard
+	link := &delays
+	for *link != nil && (*link).goroutine < goroutine {
+		link = &(*link).next
+	}
+	own.next, *link = *link, own
 	for !own.isOver {
 		own.resumed.Wait()
 	}
@@ -100,7 +136,7 @@ func (Scheduler) AllowDelays(inTurn, msMax int64) {
 	turn, delayMsMax = uint64(inTurn), uint64(msMax)
 }
 
-// NoteChange ends some delays early. Most bugs of a gap need the goroutine to continue just after its node was deposed.
+// NoteChange ends the delays that wait for a change of the role or the term.
 //
 //go:norace
 func (Scheduler) NoteChange() {
@@ -112,12 +148,15 @@ func (Scheduler) NoteChange() {
 	}
 }
 
-// ResumeOne lets the first goroutine continue whose delay is over. It returns false if there is none.
+// ResumeOne lets the first goroutine continue that has got its lock, or whose delay is over. It returns false if there is none.
 //
 //go:norace
 func (Scheduler) ResumeOne() bool {
 	enter()
 	defer leave()
+	if resumeGranted() {
+		return true
+	}
 	for each := delays; each != nil; each = each.next {
 		if !each.isOver && !time.Now().Before(each.end) {
 			each.isOver = true
@@ -168,9 +207,10 @@ func mix(state, value uint64) uint64 {
 
 // identify reads the first line of the caller's stack, such as "goroutine 7 [running, synctest bubble 1]:". A goroutine is outside
 // the bubble if it was started before Run.
-func identify() (id string, isInBubble bool) {
+func identify() (id int, isInBubble bool) {
 	heading := make([]byte, 64)
 	heading, _, _ = bytes.Cut(heading[:runtime.Stack(heading, false)], []byte("\n"))
 	number, state, _ := bytes.Cut(heading[len("goroutine "):], []byte(" "))
-	return string(number), bytes.Contains(state, []byte("synctest"))
+	id, _ = strconv.Atoi(string(number))
+	return id, bytes.Contains(state, []byte("synctest"))
 }

@@ -51,14 +51,15 @@ type queue struct {
 }
 
 type claim struct {
-	goroutine string
+	goroutine int
 	callers   [4]uintptr
 	mode      mode
 	isGranted bool
 	since     time.Time // of a holder: when it got the lock, or last passed a Pause while others waited
-	granted   sync.Cond
 	next      *claim
 	// While it waits:
+	isResumed  bool
+	resumed    sync.Cond
 	queue      *queue
 	nextWaiter *claim
 }
@@ -78,7 +79,7 @@ func (q *queue) join(wanted mode, mayWait bool) bool {
 		return true
 	}
 	own := &claim{goroutine: id, mode: wanted, queue: q}
-	own.granted.L = &guard
+	own.resumed.L = &guard
 	runtime.Callers(3, own.callers[:])
 	enter()
 	defer leave()
@@ -95,8 +96,8 @@ func (q *queue) join(wanted mode, mayWait bool) bool {
 		return false
 	}
 	own.nextWaiter, waiters = waiters, own
-	for !own.isGranted {
-		own.granted.Wait()
+	for !own.isResumed {
+		own.resumed.Wait()
 	}
 	link := &waiters
 	for *link != own {
@@ -124,9 +125,22 @@ func (q *queue) grant() {
 	for each := q.first; each != nil && (each == q.first || each.mode == shared && q.first.mode == shared); each = each.next {
 		if !each.isGranted {
 			each.isGranted, each.since = true, time.Now()
-			each.granted.Signal()
 		}
 	}
+}
+
+// resumeGranted lets one goroutine continue that has got its lock. It returns false if there is none.
+//
+//go:norace
+func resumeGranted() bool {
+	for each := waiters; each != nil; each = each.nextWaiter {
+		if each.isGranted && !each.isResumed {
+			each.isResumed = true
+			each.resumed.Signal()
+			return true
+		}
+	}
+	return false
 }
 
 // release removes the caller's claim. Go lets one goroutine unlock for another, and that removes the first.
@@ -154,6 +168,9 @@ func (q *queue) release() {
 	}
 	*removed = (*removed).next
 	q.grant()
+	// Delays make queues common. ResumeOne then wakes their goroutines one at a time, so that the run repeats.
+	for delays == nil && resumeGranted() {
+	}
 }
 
 // noteProgress records that the caller still runs, if it holds a lock for which others wait.
@@ -176,7 +193,7 @@ func noteProgress() {
 // ReportWaits calls report for each goroutine that waits for a lock, with each holder that has stood still for this long.
 //
 //go:norace
-func (Scheduler) ReportWaits(durationMin time.Duration, report func(waiter, holder, file string, line int)) {
+func (Scheduler) ReportWaits(durationMin time.Duration, report func(waiter, holder int, file string, line int)) {
 	for waiter := waiters; waiter != nil; waiter = waiter.nextWaiter {
 		for each := waiter.queue.first; each != nil && each.isGranted; each = each.next {
 			if time.Since(each.since) >= durationMin {
