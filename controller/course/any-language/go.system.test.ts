@@ -141,34 +141,6 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     expect(lastErrors.join(" ")).toContain(placeOf("first"));
   });
 
-  test.each([
-    ["sleeps", "time.Sleep(time.Millisecond) // waits"],
-    ["waits for a timer", "<-time.After(time.Millisecond) // waits"],
-    ["sends to a goroutine that sleeps", "applied <- 1\n        applied <- 2 // waits"],
-  ])(
-    "given a correct program that %s under its lock, then it runs in real time instead of failing",
-    async (_what, wait) => {
-      const { source, placeOf } = startWith(`applied := make(chan int)
-    go func() {
-        for range applied {
-            time.Sleep(time.Millisecond)
-        }
-    }()
-    go func() {
-        r.mu.Lock()
-        ${wait}
-        r.mu.Unlock()
-    }()
-    node.Serve(func(request Request) Reply {
-        var body struct{ Echo any }
-        request.Decode(&body)
-        return Reply{"echo": body.Echo}
-    })`);
-      const { verdict, time, caveats } = await testOf(source, "-w echo --node-count 1 --time-limit 1");
-      expect([verdict, time, caveats.join()]).toEqual(["valid", "real", expect.stringContaining(placeOf("waits"))]);
-    },
-  );
-
   test("given the answer, then it passes a stage in virtual time, and a run in real time", async () => {
     expect(await testOf(answer, "--stage restart --schedule write:A,crash:AB,start:AB,agree")).toMatchObject({
       verdict: "valid",
@@ -237,7 +209,7 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
 
   test("given the guide's glue, then an existing Raft passes a stage", async () => {
     const project = temporaryFolder();
-    const [glue] = blocksOf(readDocument("docs/guide/own-raft-in-go.md"));
+    const glue = blocksOf(readDocument("docs/guide/own-raft-in-go.md")).find(({ notes }) => notes.includes("glue.go"));
     writeFileSync(join(project, "glue.go"), glue?.text ?? "");
     writeFileSync(join(project, "raft.go"), existingRaft(answer));
     copyFileSync(join(path, "adrift-rpc.go"), join(project, "adrift-rpc.go"));

@@ -53,7 +53,10 @@ export function testText(
   if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
     lines.push("", ...storyLines(reported, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
-  const rule = steps.length > 0 || judged.violation !== null ? "See Figure 2 of the Raft paper. " : "";
+  const rule =
+    (steps.length > 0 && result.failure === null) || judged.violation !== null
+      ? "See Figure 2 of the Raft paper. "
+      : "";
   if (advice !== null) lines.push("", ...wrapped(rule + advice, columns - 1));
   const evidence = evidenceRows(whole.result).flatMap(([label, text]) =>
     wrapped(text, Math.max(40, columns - 20)).map((part, at) => `  ${(at === 0 ? label : "").padEnd(17)}${part}`),

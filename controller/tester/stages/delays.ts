@@ -11,6 +11,9 @@ const gaps: Readonly<Record<string, string>> = {
   call: "before the call",
 };
 
+const lesson =
+  "A busy machine can stop a goroutine at any line, while messages and timers go on. So check and act under one lock, and do not wait while you hold it.";
+
 /** How many delays the story shows if the run does not repeat. */
 const suspectsMax = 3;
 
@@ -35,7 +38,18 @@ export function* withDecisiveDelay(failed: StageRun, mayContinue: () => boolean)
     else passing = middle;
   }
   const decisive = delays.filter(({ fromUs }) => fromUs === startsUs[failing]);
-  return withDelays(failed, decisive, "Without this delay and the later ones, the failure does not happen.");
+  const proof = "the same run without it and the later delays does not have it";
+  return withDelays(failed, decisive, (places) => `The failure needs the delay at ${places}: ${proof}.`);
+}
+
+/** Adds a caveat to a valid run of a program whose threads the stage could not delay. */
+export function withDelayCaveat(run: StageRun): StageRun {
+  const { result, judged } = run;
+  if (result.hasThreads !== true || result.delays !== undefined || judged.verdict !== "valid") return run;
+  const caveat =
+    "No thread was delayed between two of its steps, so a bug that needs this goes unnoticed. Adrift delays goroutines if you give it the .go file, " +
+    "your adrift-rpc.go is unchanged or of this release, and the program compiles with other types for its locks.";
+  return { ...run, result: { ...result, remarks: [...(result.remarks ?? []), caveat] } };
 }
 
 function isSameUntil(untilUs: number, one: StageRun, other: StageRun): boolean {
@@ -58,20 +72,31 @@ function withSuspects(failed: StageRun, delays: readonly GoroutineDelay[]): Stag
   );
   const distinct = new Map((eventful.length > 0 ? eventful : delays).map((each) => [each.place, each]));
   const suspects = [...distinct.values()].sort((one, other) => one.fromUs - other.fromUs).slice(-suspectsMax);
-  return withDelays(failed, suspects, "This may have mattered.");
+  return withDelays(
+    failed,
+    suspects,
+    (places) => `The run does not repeat exactly, but a delay at ${places} may have mattered.`,
+  );
 }
 
-function withDelays(failed: StageRun, delays: readonly GoroutineDelay[], finding: string): StageRun {
+function withDelays(
+  failed: StageRun,
+  delays: readonly GoroutineDelay[],
+  finding: (places: string) => string,
+): StageRun {
   const { judged } = failed;
   const distinct = [...new Map(delays.map((each) => [`${each.node} ${each.place}`, each])).values()];
+  if (distinct.length === 0) return failed;
   const steps = distinct.flatMap((delay) => [
-    { atUs: delay.fromUs, text: `${delayText(delay)} ${finding}` },
+    { atUs: delay.fromUs, text: delayText(delay) },
     ...(delay.toUs === null
       ? []
       : [{ atUs: delay.toUs, text: `That goroutine of ${delay.node} continues at ${delay.place}.` }]),
   ]);
   const story = [...steps, ...judged.steps].sort((one, other) => one.atUs - other.atUs);
-  return { ...failed, judged: { ...judged, steps: story, delays: distinct } };
+  const places = [...new Set(distinct.map(({ place }) => place))].join(" or ");
+  const advice = [judged.advice ?? [], finding(places), lesson].flat().join(" ");
+  return { ...failed, judged: { ...judged, steps: story, advice, delays: distinct } };
 }
 
 function delayText({ node, place, before, fromUs, toUs }: GoroutineDelay): string {

@@ -13,7 +13,7 @@ import { executeRun, type NodeProgram, type RunTools } from "../run/execute.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
-import { withDecisiveDelay } from "./delays.ts";
+import { withDecisiveDelay, withDelayCaveat } from "./delays.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
 import { casesOfStage, drawnCase } from "./schedules/plots.ts";
 import { casesForThreads } from "./schedules/threads.ts";
@@ -101,7 +101,7 @@ export async function runStage(
   const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
   restoreLogs(folder, logsOf.get(run) ?? []);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());
-  return { run: explained, runs, again: again?.result ?? null };
+  return { run: withDelayCaveat(explained), runs, again: again?.result ?? null };
 }
 
 /** Only a run shows whether the program has threads, and whether they can be delayed. That decides the cases after the first. */

@@ -17,6 +17,7 @@ import (
 	"errors"
 	"fmt"
 	"hash/fnv"
+	"hash/maphash"
 	"math"
 	"math/rand"
 	"os"
@@ -243,6 +244,7 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	}
 	body := rpcBody{Type: method}
 	body.Args, body.Gobs = n.encode(args)
+	checkArguments := watchArguments(method, args)
 	call := &pendingCall{body: body, reply: n.newMailbox()}
 	n.mu.Lock()
 	call.timer = time.AfterFunc(n.CallTimeout, func() { n.finishCall(call, nil) })
@@ -250,10 +252,7 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	n.send(peer, call)
 
 	line := call.reply.take()
-	// The race detector names both lines if it still remembers the change. The comparison needs no detector.
-	if readElements(reflect.ValueOf(args)) && !bytes.Equal(body.Args, mustEncode(args)) {
-		dieOfChangedArguments(method)
-	}
+	checkArguments()
 	if len(line) == 0 {
 		return ErrNoReply
 	}
@@ -266,9 +265,16 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	return nil
 }
 
-func dieOfChangedArguments(method string) {
-	die(fmt.Sprintf("data race: the arguments of %s have changed during the call. Pass a copy of each slice, such as a part of the log.", method),
-		describeAll(only(dumpGoroutines(false), goroutine.isOwn)))
+// watchArguments returns a function that reads the arguments of a call again, as a slow transport might. The race detector names both
+// lines if it still remembers a change. The comparison finds it in any case.
+func watchArguments(method string, args any) (check func()) {
+	before := digestOf(reflect.ValueOf(args))
+	return func() {
+		if digestOf(reflect.ValueOf(args)) != before {
+			problem := fmt.Sprintf("data race: the arguments of %s have changed during the call. Pass a copy of each slice, such as a part of the log.", method)
+			die(problem, describeAll(only(dumpGoroutines(false), goroutine.isOwn)))
+		}
+	}
 }
 
 // leaving orders messages and numbers the calls among them, so that the order of their goroutines does not change the run.
@@ -742,33 +748,50 @@ func visitInterfaces(value reflect.Value, path string, mayChange bool, visit fun
 	}
 }
 
-// readElements reads the slices and maps in the arguments of a call, for the race detector to see. It returns whether there are any.
-func readElements(value reflect.Value) (hasElements bool) {
-	switch value.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return readElements(value.Elem())
-	case reflect.Struct:
-		for at := range value.NumField() {
-			hasElements = value.Field(at).CanInterface() && readElements(value.Field(at)) || hasElements
+// digestOf hashes what JSON sends of a value. It calls no code of the program, and so skips a struct that encodes itself.
+func digestOf(value reflect.Value) (digest uint64) {
+	const prime = 1099511628211
+	switch kind := value.Kind(); {
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return digestOf(value.Elem())
+	case kind == reflect.Struct:
+		for _, field := range sentFieldsOf(value.Type()) {
+			digest = digest*prime + digestOf(value.Field(field.Index[0]))
 		}
-	case reflect.Slice:
-		return value.Len() > 0 && reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value) > 0
-	case reflect.Map:
-		return len(value.MapKeys()) > 0
+	case kind == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
+		return maphash.Bytes(digestSeed, value.Bytes())
+	case kind == reflect.Slice || kind == reflect.Array:
+		for at := range value.Len() {
+			digest = digest*prime + digestOf(value.Index(at))
+		}
+	case kind == reflect.Map:
+		for key, element := range value.Seq2() {
+			digest += digestOf(key)*prime + digestOf(element)
+		}
+	case kind == reflect.String:
+		return maphash.String(digestSeed, value.String())
+	case value.CanInt() || value.CanUint():
+		return uint64(wholeNumber(value))
 	}
-	return hasElements
+	return digest
 }
 
+var (
+	digestSeed = maphash.MakeSeed()
+	sentFields sync.Map // the result of sentFieldsOf for each type
+)
+
 func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
-	if encodesItself(kind) {
-		return nil
+	if known, isKnown := sentFields.Load(kind); isKnown {
+		return known.([]reflect.StructField)
 	}
-	for at := range kind.NumField() {
+	for at := 0; at < kind.NumField() && !encodesItself(kind); at++ {
 		field := kind.Field(at)
 		if (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-" {
 			fields = append(fields, field)
 		}
 	}
+	sentFields.Store(kind, fields)
 	return fields
 }
 
@@ -1397,8 +1420,8 @@ func (g goroutine) activity() string {
 	switch {
 	case g.waitsForLock():
 		return "waits for a lock"
-	case g.isInCall && g.isActive():
-		return "has made the call"
+	case g.isActive():
+		return "runs"
 	case g.isInCall:
 		return "waits for the reply to its call"
 	case g.isIn("sleep"):
@@ -1407,8 +1430,6 @@ func (g goroutine) activity() string {
 		return "waits to send on a channel"
 	case g.isIn("chan receive", "select"):
 		return "waits for a channel"
-	case g.isActive():
-		return "runs"
 	default:
 		return "waits"
 	}
@@ -1488,8 +1509,8 @@ func dumpGoroutines(withOthers bool) (all []goroutine) {
 				each.isInCall = each.isInCall || strings.HasSuffix(function, ".Call")
 				each.isHandler = each.isHandler || strings.HasSuffix(function, ".handle")
 				each.isObserver = each.isObserver || strings.HasSuffix(function, ".observeRaft")
-			} else if strings.Contains(function, "/adrift_scheduler.") {
-				each.isInQueue = each.isInQueue || strings.HasSuffix(function, ".join")
+			} else if strings.HasPrefix(filepath.Base(file), "adrift-") {
+				each.isInQueue = each.isInQueue || strings.HasSuffix(function, "/adrift_scheduler.(*queue).join")
 			} else if !strings.HasPrefix(file, goRoot) || strings.HasPrefix(function, "main.") {
 				each.places = append(each.places, place{file, line})
 			}

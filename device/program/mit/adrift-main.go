@@ -115,6 +115,7 @@ func (h *host) call(peer, method string, args, reply any) bool {
 	if _, isKnown := h.handlers[name]; !isKnown || !isOfRaft {
 		panic(fmt.Sprintf("%q is no handler. Call needs \"Raft.Name\" for an exported func (rf *Raft) Name(args *A, reply *R)", method))
 	}
+	defer watchArguments(name, args)()
 	return h.node.Call(peer, name, wire{args}, &wire{reply}) == nil
 }
 

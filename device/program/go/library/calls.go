@@ -50,6 +50,7 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	}
 	body := rpcBody{Type: method}
 	body.Args, body.Gobs = n.encode(args)
+	checkArguments := watchArguments(method, args)
 	call := &pendingCall{body: body, reply: n.newMailbox()}
 	n.mu.Lock()
 	call.timer = time.AfterFunc(n.CallTimeout, func() { n.finishCall(call, nil) })
@@ -57,10 +58,7 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	n.send(peer, call)
 
 	line := call.reply.take()
-	// The race detector names both lines if it still remembers the change. The comparison needs no detector.
-	if readElements(reflect.ValueOf(args)) && !bytes.Equal(body.Args, mustEncode(args)) {
-		dieOfChangedArguments(method)
-	}
+	checkArguments()
 	if len(line) == 0 {
 		return ErrNoReply
 	}
@@ -73,9 +71,16 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	return nil
 }
 
-func dieOfChangedArguments(method string) {
-	die(fmt.Sprintf("data race: the arguments of %s have changed during the call. Pass a copy of each slice, such as a part of the log.", method),
-		describeAll(only(dumpGoroutines(false), goroutine.isOwn)))
+// watchArguments returns a function that reads the arguments of a call again, as a slow transport might. The race detector names both
+// lines if it still remembers a change. The comparison finds it in any case.
+func watchArguments(method string, args any) (check func()) {
+	before := digestOf(reflect.ValueOf(args))
+	return func() {
+		if digestOf(reflect.ValueOf(args)) != before {
+			problem := fmt.Sprintf("data race: the arguments of %s have changed during the call. Pass a copy of each slice, such as a part of the log.", method)
+			die(problem, describeAll(only(dumpGoroutines(false), goroutine.isOwn)))
+		}
+	}
 }
 
 // leaving orders messages and numbers the calls among them, so that the order of their goroutines does not change the run.

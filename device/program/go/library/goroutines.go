@@ -62,8 +62,8 @@ func (g goroutine) activity() string {
 	switch {
 	case g.waitsForLock():
 		return "waits for a lock"
-	case g.isInCall && g.isActive():
-		return "has made the call"
+	case g.isActive():
+		return "runs"
 	case g.isInCall:
 		return "waits for the reply to its call"
 	case g.isIn("sleep"):
@@ -72,8 +72,6 @@ func (g goroutine) activity() string {
 		return "waits to send on a channel"
 	case g.isIn("chan receive", "select"):
 		return "waits for a channel"
-	case g.isActive():
-		return "runs"
 	default:
 		return "waits"
 	}
@@ -153,8 +151,8 @@ func dumpGoroutines(withOthers bool) (all []goroutine) {
 				each.isInCall = each.isInCall || strings.HasSuffix(function, ".Call")
 				each.isHandler = each.isHandler || strings.HasSuffix(function, ".handle")
 				each.isObserver = each.isObserver || strings.HasSuffix(function, ".observeRaft")
-			} else if strings.Contains(function, "/adrift_scheduler.") {
-				each.isInQueue = each.isInQueue || strings.HasSuffix(function, ".join")
+			} else if strings.HasPrefix(filepath.Base(file), "adrift-") {
+				each.isInQueue = each.isInQueue || strings.HasSuffix(function, "/adrift_scheduler.(*queue).join")
 			} else if !strings.HasPrefix(file, goRoot) || strings.HasPrefix(function, "main.") {
 				each.places = append(each.places, place{file, line})
 			}

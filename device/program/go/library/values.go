@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"hash/maphash"
 	"reflect"
 	"strconv"
 	"sync"
@@ -94,33 +95,50 @@ func visitInterfaces(value reflect.Value, path string, mayChange bool, visit fun
 	}
 }
 
-// readElements reads the slices and maps in the arguments of a call, for the race detector to see. It returns whether there are any.
-func readElements(value reflect.Value) (hasElements bool) {
-	switch value.Kind() {
-	case reflect.Pointer, reflect.Interface:
-		return readElements(value.Elem())
-	case reflect.Struct:
-		for at := range value.NumField() {
-			hasElements = value.Field(at).CanInterface() && readElements(value.Field(at)) || hasElements
+// digestOf hashes what JSON sends of a value. It calls no code of the program, and so skips a struct that encodes itself.
+func digestOf(value reflect.Value) (digest uint64) {
+	const prime = 1099511628211
+	switch kind := value.Kind(); {
+	case kind == reflect.Pointer || kind == reflect.Interface:
+		return digestOf(value.Elem())
+	case kind == reflect.Struct:
+		for _, field := range sentFieldsOf(value.Type()) {
+			digest = digest*prime + digestOf(value.Field(field.Index[0]))
 		}
-	case reflect.Slice:
-		return value.Len() > 0 && reflect.Copy(reflect.MakeSlice(value.Type(), value.Len(), value.Len()), value) > 0
-	case reflect.Map:
-		return len(value.MapKeys()) > 0
+	case kind == reflect.Slice && value.Type().Elem().Kind() == reflect.Uint8:
+		return maphash.Bytes(digestSeed, value.Bytes())
+	case kind == reflect.Slice || kind == reflect.Array:
+		for at := range value.Len() {
+			digest = digest*prime + digestOf(value.Index(at))
+		}
+	case kind == reflect.Map:
+		for key, element := range value.Seq2() {
+			digest += digestOf(key)*prime + digestOf(element)
+		}
+	case kind == reflect.String:
+		return maphash.String(digestSeed, value.String())
+	case value.CanInt() || value.CanUint():
+		return uint64(wholeNumber(value))
 	}
-	return hasElements
+	return digest
 }
 
+var (
+	digestSeed = maphash.MakeSeed()
+	sentFields sync.Map // the result of sentFieldsOf for each type
+)
+
 func sentFieldsOf(kind reflect.Type) (fields []reflect.StructField) {
-	if encodesItself(kind) {
-		return nil
+	if known, isKnown := sentFields.Load(kind); isKnown {
+		return known.([]reflect.StructField)
 	}
-	for at := range kind.NumField() {
+	for at := 0; at < kind.NumField() && !encodesItself(kind); at++ {
 		field := kind.Field(at)
 		if (field.IsExported() || field.Anonymous && field.Type.Kind() == reflect.Struct) && field.Tag.Get("json") != "-" {
 			fields = append(fields, field)
 		}
 	}
+	sentFields.Store(kind, fields)
 	return fields
 }
 
