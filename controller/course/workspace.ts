@@ -1,7 +1,7 @@
 /** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
 
 import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
-import { basename, dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { plainText } from "../../device/spelling/words.ts";
@@ -60,6 +60,13 @@ export class Workspace implements Desk {
     return this.command?.[0] === fileIn("go", this.#lab);
   }
 
+  /** The folder of the Go source that the learner's command names; `null` for any other command. */
+  get goFolder(): string | null {
+    const [first = ""] = this.command ?? [];
+    const path = resolve(this.path, first);
+    return first.endsWith(".go") && existsSync(path) ? dirname(path) : null;
+  }
+
   /**
    * Copies the starting point in Go, if the learner has chosen that. All Go files of a folder are one program, so a learner who
    * has written one without this library gets none.
@@ -93,6 +100,11 @@ export class Workspace implements Desk {
   /** Whether `source` is starting code, of this release or an earlier one. */
   isStart(source: string): boolean {
     return [this.start, this.codeFile().start].includes(source) || isEarlierStart(this.#lab, source);
+  }
+
+  /** Whether this is an unchanged copy of one of the lab's starting files, of which there is one for each language. */
+  isStartingFile(name: string, source: string): boolean {
+    return readdirSync(startFolderOf(this.#lab)).includes(name) && source === this.codeFile(name).start;
   }
 
   /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */

@@ -23,6 +23,8 @@ import { runLoop } from "../../course/terminal/loop.ts";
 import { labsFolderName, Workspace } from "../../course/workspace.ts";
 import { LabPage, type PageOptions } from "../../runs/lab/lab-page.ts";
 import { createRunWatch } from "../../runs/lab/second-run.ts";
+import { goFilesIn } from "../../tester/programs/go-build.ts";
+import { findGo, MissingGo } from "../../tester/programs/go-tool.ts";
 import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
 import { listVersions, restoreVersion } from "./versions.ts";
@@ -69,6 +71,8 @@ export async function lab(
   const chosen = options.language === undefined ? command : commandIn(options.language, found);
   if (chosen.length > 0) workspace.command = chosen.join(" ") === found.file ? null : chosen;
   workspace.prepareGo();
+  // The document has it as its `mistake`.
+  if (options.json !== true) requireGo(workspace);
   workspace.editedFile.noteChange();
   const { bench, json = false } = options;
   if (bench === undefined) return await check(shell, found, workspace, options);
@@ -107,6 +111,15 @@ async function check(shell: Shell, found: Lab, workspace: Workspace, options: La
   } finally {
     judge.close();
     await labPage.close();
+  }
+}
+
+/** Refuses a missing or old Go before the lab's question, and so before the learner has written anything. */
+function requireGo({ goFolder }: Workspace): void {
+  try {
+    if (goFolder !== null) findGo(goFolder, goFilesIn(goFolder), {});
+  } catch (error) {
+    throw error instanceof MissingGo ? new MissingGo(`${error.message} Or choose another --language.`) : error;
   }
 }
 

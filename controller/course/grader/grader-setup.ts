@@ -5,12 +5,13 @@ import { realpathSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import { ReadStream } from "node:tty";
-import { printable } from "../../../device/printable.ts";
+import { printable, printableLines } from "../../../device/printable.ts";
 import { readAnswer } from "../../base/answer.ts";
 import { orElse } from "../../base/file-system.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { type Unconfined, whyUnconfined } from "../judge/confinement.ts";
 import { bundleJudge } from "../judge/processes.ts";
+import { whyNoGo } from "./go-submission.ts";
 import type { GraderSetup } from "./grader.ts";
 import { type NotGraded, notGradedAfter } from "./machine-faults.ts";
 import type { Submission } from "./submissions.ts";
@@ -18,13 +19,16 @@ import type { Submission } from "./submissions.ts";
 /** With `yes`, submissions run without a question where they cannot be confined. */
 export type GradingOptions = { readonly seed: number; readonly yes?: true };
 
-/** Bundles the judge into `scratch`, and probes the sandbox. @throws {UserError} if the user declines to grade without it */
+/** Bundles the judge into `scratch`, and probes Go and the sandbox. @throws {UserError} if the user declines to grade without it */
 export async function prepareGrading(
   shell: Shell,
   labs: Submission["labs"],
   { seed, yes }: GradingOptions,
   scratch: string,
 ): Promise<GraderSetup | NotGraded> {
+  // Grading takes minutes, and the first submission in Go may be the last one.
+  const lackOfGo = whyNoGo(labs, scratch);
+  if (lackOfGo !== null) shell.err.write(`${printableLines(lackOfGo)} Until then, work that needs it is not graded.\n`);
   const secrets = [
     shell.folder,
     homedir(),

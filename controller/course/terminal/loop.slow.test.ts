@@ -1,6 +1,6 @@
 import { appendFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { terminal } from "../../base/terminal.ts";
 import { answerTo } from "../judge/answer.ts";
@@ -10,7 +10,6 @@ import { allChecks, type CheckName } from "../labs/checks.ts";
 import type { Judge, Result } from "../session.ts";
 import { readInstructions } from "../steps/read-instructions.ts";
 import { readSteps } from "../steps/read-steps.ts";
-import { Workspace } from "../workspace.ts";
 import { startLoop } from "./loop.fixture.ts";
 
 /** Lab 19 after a session that ended at its second stage. The test gives the verdict of each check. */
@@ -124,16 +123,4 @@ test("given two written steps, then the third is named, and its code is the firs
   for (const key of "hhhaq") press(key);
   await loop;
   expect(text().match(/Model answer: .*/g)).toEqual(["Model answer: choose the value"]);
-});
-
-test("given Go as the language and no Go on this machine, then the lab says so at once", async () => {
-  const [lab, folder] = [findLab("19"), temporaryFolder()];
-  const workspace = new Workspace(lab, join(folder, lab.name));
-  workspace.prepare();
-  workspace.command = ["raft.go"];
-  vi.stubEnv("PATH", folder);
-  onTestFinished(() => void vi.unstubAllEnvs());
-  const { loop, text } = startLoop("19", folder, { ask: () => expect.unreachable(), interrupt: () => undefined });
-  await expect(loop).rejects.toThrow(/no command go.*Install Go/);
-  expect(text()).toBe("");
 });

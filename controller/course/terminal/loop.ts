@@ -2,14 +2,12 @@
 
 import { join, relative } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
-import { platform } from "../../../device/board/platform.ts";
 import { messageOf } from "../../../device/errors.ts";
 import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../base/command-text.ts";
 import type { Interruption, Stream } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
 import { count, listed } from "../../base/words.ts";
-import { goVersionMin, MissingGo } from "../../tester/programs/go-build.ts";
 import type { Grade, LabFailure } from "../grade.ts";
 import type { Hint } from "../hint.ts";
 import { DebuggedRun } from "../judge/debugged-run.ts";
@@ -68,16 +66,8 @@ const pollEveryMs = 50;
 const seedsStepMs = 100;
 const seedsForMs = 30_000;
 
-/**
- * Runs until the learner ends it. Returns whether the lab is passed.
- *
- * @throws {MissingGo} before the lab's question, if the learner has chosen Go and this machine has none
- */
+/** Runs until the learner ends it. Returns whether the lab is passed. */
 export async function runLoop(setting: LoopSetting): Promise<boolean> {
-  if (setting.workspace.isInGo && platform.findProgram("go") === null) {
-    const install = `Install Go ${goVersionMin} or later from https://go.dev/dl`;
-    throw new MissingGo(`There is no command go on this machine. ${install}, or choose another --language.`);
-  }
   const loop = new Loop(setting);
   try {
     if (await loop.askQuestion()) await loop.watch();

@@ -34,6 +34,9 @@ export type GoOptions = {
 /** An executable, and the variables that it needs. */
 export type GoProgram = { readonly file: string; readonly environment: NodeJS.ProcessEnv };
 
+/** The variables with which Go builds the source of someone else. */
+export const foreignSettings = { GOFLAGS: "", GOPROXY: "off", GOWORK: "off" };
+
 /** Beside the source. Go and the labs ignore a folder whose name begins with a dot. */
 const buildFolderName = ".adrift-go";
 /** `-race` also turns on the checks of unsafe pointers, which only cost time here. */
@@ -48,8 +51,7 @@ export function buildGo(sources: readonly string[], { boards, isForeign = false 
   const [first = ""] = sources;
   const folder = dirname(first);
   const files = sources.length > 1 ? sources : goFilesIn(folder);
-  const isolation = isForeign ? { GOFLAGS: "", GOPROXY: "off", GOWORK: "off" } : {};
-  const go = findGo(folder, files, isolation);
+  const go = findGo(folder, files, isForeign ? foreignSettings : {});
   const inputs = go.module !== null && sources.length === 1 ? ["."] : files.map((path) => `./${basename(path)}`);
   const buildFolder = join(folder, buildFolderName);
   try {
