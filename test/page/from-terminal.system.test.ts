@@ -3,7 +3,7 @@
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { dirname, join } from "node:path";
 import type { Page } from "playwright-core";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { builtCommand, endOf } from "../../controller/base/command.fixture.ts";
@@ -65,6 +65,26 @@ describe.skipIf(lacksBrowser)("a failure in the terminal", () => {
     expect(await button(page, "Take over here").count()).toBe(0);
     await (await barrierFinder(page))("a recorded run");
   });
+
+  test.skipIf(lacks("python3"))(
+    "given a package, then each file has a tab, and each named line opens in its file",
+    async () => {
+      const files = {
+        "raft.py": "from adrift import Node\nfrom parts import raft\nnode = Node()\nraft.begin()\n",
+        "parts/raft.py": "def begin():\n    raise KeyError('term')\n",
+        "parts/unused.py": "",
+      };
+      const { address } = await followAdvice(files, ["--", "python3", "raft.py"]);
+      const page = await open(address, { reducedMotion: "reduce" });
+      const editorOf = (name: string) => page.getByRole("textbox", { name, exact: true });
+      await editorOf("parts/raft.py")
+        .getByText(/failed here.*term/)
+        .waitFor();
+      expect((await page.locator(".files button").allInnerTexts()).sort()).toEqual(Object.keys(files).sort());
+      await button(page, "raft.py:4").click();
+      await editorOf("raft.py").waitFor();
+    },
+  );
 });
 
 /** Checks these files once, and gives the last line of the output to a shell. */
@@ -72,7 +92,10 @@ async function followAdvice(files: Record<string, string>, args: readonly string
   const cwd = join(temporaryFolder(), "my course");
   const path = join(cwd, "my-labs", lab.name);
   mkdirSync(path, { recursive: true });
-  for (const [name, source] of Object.entries(files)) writeFileSync(join(path, name), source);
+  for (const [name, source] of Object.entries(files)) {
+    mkdirSync(dirname(join(path, name)), { recursive: true });
+    writeFileSync(join(path, name), source);
+  }
   // The variables of the test's own npm would change the advice.
   const settings = { cwd, env: { PATH: process.env["PATH"] } };
   const { out } = await endOf(spawn(process.execPath, [await builtCommand(), "lab", "19", ...args], settings));

@@ -118,5 +118,5 @@ function withOpenedCall(body: Body): Body {
 }
 
 function errorOf({ problem, facts, place = null }: LabFailure): NonNullable<TracedTurn["error"]> {
-  return { text: facts?.thrown ?? problem, place };
+  return { text: facts?.thrown ?? problem, place, verb: "failed" };
 }

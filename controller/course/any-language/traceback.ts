@@ -1,8 +1,8 @@
 /** Finds the error and the learner's lines in what a program has written to standard error before it died. */
 
-import { existsSync } from "node:fs";
-import { isAbsolute, join } from "node:path";
+import { isAbsolute } from "node:path";
 import { goHeadline, readGoReport } from "../../tester/programs/go-report.ts";
+import { findOwnFile } from "./program-files.ts";
 
 /** The report of an uncaught error. */
 export type Traceback = {
@@ -33,7 +33,7 @@ export function readTraceback(lines: readonly string[], folder: string): Traceba
 
 function readGo(lines: readonly string[], folder: string): Traceback | null {
   const first = lines.findLastIndex((line) => goHeadline.test(line));
-  const report = first === -1 ? null : readGoReport(lines.slice(first));
+  const report = first === -1 ? null : readGoReport(lines.slice(first), folder);
   if (report === null) return null;
   const error = report.sentences.join(" ");
   // The sentences of a race or a deadlock explain their other lines themselves.
@@ -58,10 +58,9 @@ function readPython(lines: readonly string[], folder: string): Traceback {
 }
 
 function placesIn(lines: readonly string[], frame: RegExp, folder: string): readonly string[] {
-  const isOwn = (file: string) =>
-    !isAbsolute(file) && !/^\.?adrift[.-]|node_modules|site-packages/.test(file) && existsSync(join(folder, file));
   return lines.flatMap((line) => {
     const [, file, number] = frame.exec(line) ?? [];
-    return file !== undefined && isOwn(file) ? [`${file}:${number}`] : [];
+    const own = file === undefined || isAbsolute(file) ? undefined : findOwnFile(folder, file);
+    return own === undefined ? [] : [`${own}:${number}`];
   });
 }

@@ -76,8 +76,14 @@ export type TracedTurn = {
   readonly variables?: TracedVariables;
   /** The time until the node's next timer fires; `null` if none is set. Absent if that is unknown. */
   readonly timerMs?: number | null;
-  /** What it threw. Nothing of such a turn is sent or saved. */
-  readonly error?: { readonly text: string; readonly place: string | null; readonly isMissingHandler?: true };
+  /** What it threw, or why its process ended. Nothing of such a turn is sent or saved. */
+  readonly error?: {
+    readonly text: string;
+    readonly place: string | null;
+    readonly isMissingHandler?: true;
+    /** Default: "threw". A panic, a race or a deadlock is not thrown. */
+    readonly verb?: "failed";
+  };
 };
 
 /** A part of a message or a saved state, such as `term` or `log[2]`. */

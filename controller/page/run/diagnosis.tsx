@@ -4,6 +4,7 @@ import type { ComponentChildren } from "preact";
 import { useRef, useState } from "preact/hooks";
 import { withCode } from "../labs/markdown.tsx";
 import { headlineOf } from "./headline.ts";
+import { fileOf, Place } from "./place.tsx";
 
 type DiagnosisProps = {
   readonly kind: "plain" | "waits" | "passes" | "fails" | "stops";
@@ -39,13 +40,29 @@ export function Diagnosis({ kind, children, advice, more }: DiagnosisProps) {
   );
 }
 
-/** The text of a problem, of which a folded diagnosis shows one sentence. */
-export function Problem({ text }: { readonly text: string }) {
+type ProblemProps = { readonly text: string; readonly files?: readonly string[] };
+
+/** The text of a problem, of which a folded diagnosis shows one sentence. It links each line of `files` that it names. */
+export function Problem({ text, files = [] }: ProblemProps) {
   const { headline, rest } = headlineOf(text);
   return (
     <>
-      {withCode(headline)}
-      <span class="explanation">{withCode(rest)}</span>
+      {withPlaces(headline, files)}
+      <span class="explanation">{withPlaces(rest, files)}</span>
     </>
+  );
+}
+
+function withPlaces(text: string, files: readonly string[]): ComponentChildren {
+  if (files.length === 0) return withCode(text);
+  // The first alternative skips code.
+  return text.split(/(`[^`\n]*`|[^\s():`]+:\d+)/).map((part, at) =>
+    at % 2 === 1 && files.includes(fileOf(part) ?? "") ? (
+      <Place key={part} place={part}>
+        {part}
+      </Place>
+    ) : (
+      withCode(part)
+    ),
   );
 }

@@ -63,7 +63,7 @@ function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
             )}
           </div>
         ) : (
-          <Part title={`${node} threw`}>
+          <Part title={`${node} ${error.verb ?? "threw"}`}>
             <samp class="thrown">{error.text}</samp>
           </Part>
         )}

@@ -164,7 +164,7 @@ function marksOf(
   const deed = isShown || step.isCause || isRestart ? deedOf(step) : undefined;
   const label = isFirstMismatch ? "saved differs from reported" : deed;
   const labelled = label === undefined ? {} : { label };
-  if (turn?.error !== undefined) return [...printed, { look: "error", label: "threw" }];
+  if (turn?.error !== undefined) return [...printed, { look: "error", label: turn.error.verb ?? "threw" }];
   // If a run ends with its start, something is missing, and the node that started last is not to blame.
   if (turn?.input === "start" && step.atUs === 0) return [...printed, { label: "starts" }];
   // A run that makes no progress ends at an arbitrary turn, which a bare mark would blame.

@@ -1,17 +1,14 @@
 /** Shows the failures of `adrift lab` in the browser. */
 
-import { existsSync, statSync } from "node:fs";
-import { join } from "node:path";
 import type { LoopbackServer } from "../../../device/broker/loopback-server.ts";
 import { openBrowser } from "../../base/browser.ts";
 import { portsFrom } from "../../base/ports.ts";
 import type { Shell } from "../../base/shell.ts";
 import { recordCommand, silentFollower } from "../../course/any-language/command-session.ts";
+import { readProgramFiles, readSources } from "../../course/any-language/program-files.ts";
 import type { LabFailure } from "../../course/grade.ts";
 import type { Lab } from "../../course/lab.ts";
-import { isOwnFile } from "../../course/own-files.ts";
 import { type TerminalRun, terminalRunFile } from "../../course/terminal/terminal-run.ts";
-import { readText } from "../../course/work/code-file.ts";
 import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { servePage } from "../../page/server.ts";
@@ -20,8 +17,6 @@ import { findCommand } from "../../tester/programs/find-program.ts";
 
 /** Where the page is served, and whether a browser is opened. */
 export type PageOptions = { readonly port: number; readonly browser: boolean };
-
-const sourceBytesMax = 1_000_000;
 
 /** The page of one lab. Its server starts on first use. */
 export class LabPage {
@@ -70,7 +65,7 @@ export class LabPage {
       const find = () => ({ command: findCommand(undefined, words, path), path, folder: path });
       const recorded = await recordCommand(find, failure, silentFollower(this.#shell));
       const stoppedIn = recorded.failure.place?.split(":", 1) ?? [];
-      return { ...recorded, lab, files: readSources(path, [...stoppedIn, ...words]) };
+      return { ...recorded, lab, files: readProgramFiles(this.#workspace, stoppedIn) };
     }
     const bundle = await this.#workspace.bundle();
     // The file was saved a moment ago, with a mistake that the page will show.
@@ -80,14 +75,4 @@ export class LabPage {
       ? null
       : { failure, bundle, lab, files };
   }
-}
-
-/** Skips the names that are not text files of the learner, such as options and compiled programs. */
-function readSources(folder: string, names: readonly string[]): TerminalRun["files"] {
-  return [...new Set(names.map((name) => name.replace(/^\.\//, "")))].flatMap((name) => {
-    const path = join(folder, name);
-    const stats = existsSync(path) && isOwnFile(path, folder) ? statSync(path) : null;
-    const source = stats?.isFile() && stats.size <= sourceBytesMax ? readText(path) : null;
-    return source === null || source.includes("\0") ? [] : [{ name, source }];
-  });
 }

@@ -46,7 +46,7 @@ export function exceptionOf(step: TraceStep | undefined): RunMarks["exception"] 
   const place = error?.place ?? step?.place;
   if (!error || !place) return null;
   // A missing handler has no line, so its place is where the message was sent.
-  const lead = error.isMissingHandler ? "Sent here, but" : `${node} threw here:`;
+  const lead = error.isMissingHandler ? "Sent here, but" : `${node} ${error.verb ?? "threw"} here:`;
   return { line: lineOf(place), text: `${lead} ${error.text}` };
 }
 

@@ -10,6 +10,7 @@ import type { LabEditor, LabTools } from "../tools.ts";
 /** Returns the tabs with their editor, and a function that shows a line. Its default file is that of the step's handler. */
 export function useFiles(files: TerminalRun["files"], tools: LabTools, step: TraceStep | undefined) {
   const element = useRef<HTMLDivElement>(null);
+  const tabs = useRef<HTMLParagraphElement>(null);
   const editor = useRef<LabEditor | null>(null);
   const [chosen, choose] = useState<{ step: typeof step; name: string | undefined; line?: number } | null>(null);
   const choice = chosen?.step === step ? chosen : null;
@@ -24,6 +25,7 @@ export function useFiles(files: TerminalRun["files"], tools: LabTools, step: Tra
     const isPlain = !/\.[cm]?[jt]s$/.test(label);
     const opened = tools.openEditor(element.current, { label, source, isPlain, onChange: null });
     editor.current = opened;
+    tabs.current?.querySelector('[aria-pressed="true"]')?.scrollIntoView({ block: "nearest", inline: "nearest" });
     return () => opened.close();
   }, [file]);
   useLayoutEffect(() => {
@@ -37,7 +39,7 @@ export function useFiles(files: TerminalRun["files"], tools: LabTools, step: Tra
 
   const view = (
     <>
-      <p class="files">
+      <p class="files" ref={tabs}>
         {files.map(({ name }) => (
           <button key={name} type="button" aria-pressed={name === file?.name} onClick={() => choose({ step, name })}>
             {name}

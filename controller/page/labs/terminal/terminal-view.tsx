@@ -20,6 +20,8 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
   const trace = "trace" in run ? run.trace : player.trace.value;
   const cursor = useCursor(trace ?? noTrace);
   const files = useFiles(run.files, tools, cursor.trace.steps[cursor.at]);
+  const names = run.files.map(({ name }) => name);
+  const isPlaceLinked = failure.problem.split(/[\s(),]+|\.(?!\S)/).includes(failure.place ?? "");
   const played = playedWords(trace ?? {}, failure.problem);
   const advice = <p>{failure.rule ? withCode(`Check this rule. ${failure.rule}`) : guaranteeOf(failure, lab)}</p>;
   return (
@@ -50,7 +52,8 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
               </Diagnosis>
             ) : (
               <Diagnosis kind="fails" advice={advice}>
-                <Problem text={failure.problem} /> <Place place={failure.place} />
+                <Problem text={failure.problem} files={names} />{" "}
+                {!isPlaceLinked && <Place place={failure.place}>{names.length > 1 ? failure.place : undefined}</Place>}
               </Diagnosis>
             )}
             <RunPanes cursor={cursor} player={player} />

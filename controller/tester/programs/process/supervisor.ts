@@ -3,6 +3,7 @@
 import { isUtf8 } from "node:buffer";
 import type { ChildProcess, StdioOptions } from "node:child_process";
 import { randomUUID } from "node:crypto";
+import { sep } from "node:path";
 import { createInterface } from "node:readline";
 import { Readable, Transform } from "node:stream";
 import { pathToFileURL } from "node:url";
@@ -253,7 +254,8 @@ export class Supervisor {
   /** Go's reports are long, and have their cause at the beginning. */
   #lastLines(): readonly string[] {
     const hasGoDied = this.#goReport.length > 0 && goFatalStatuses.includes(this.#child.exitCode ?? 0);
-    const report = hasGoDied ? readGoReport(this.#goReport) : null;
+    const folder = withUsersPaths(this.#command.folder + sep, this.#command).slice(0, -sep.length);
+    const report = hasGoDied ? readGoReport(this.#goReport, folder) : null;
     if (report !== null) return goReportLines(report);
     return this.#lastErrors.length > 0 ? [...this.#headline, ...this.#lastErrors] : this.#lastOutput;
   }
