@@ -2,6 +2,7 @@
 
 import type { Json } from "../../device/json.ts";
 import { count, ordinal } from "../base/words.ts";
+import type { Library } from "../check/raft/wording.ts";
 import type { Figure } from "../experiment/report/figure.ts";
 import type { Drawing } from "./narration/surprise-drawing.ts";
 import type { Rules } from "./play/rules.ts";
@@ -98,6 +99,8 @@ export type Facts = {
   readonly isMissingHandler?: boolean;
   /** The error with which a node's process has ended. */
   readonly thrown?: string | undefined;
+  /** Set if hints need the words of the program's library. */
+  readonly library?: Library | undefined;
   /** `found` states how many surprises the run has. */
   readonly countsSurprises?: boolean;
 };

@@ -3,6 +3,7 @@
 import { sep } from "node:path";
 import { pathToFileURL } from "node:url";
 import { shortened } from "../../base/words.ts";
+import { wordedFor } from "../../check/raft/wording.ts";
 import type { StageCase } from "../../tester/plan/stage-schedule.ts";
 import type { ProgramFailure } from "../../tester/programs/failures.ts";
 import type { Transcript } from "../../tester/programs/process/transcript.ts";
@@ -30,10 +31,11 @@ export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: T
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
     const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);
-    const advised = result.hasThreads === true ? withReportNote(explained) : explained;
-    return { ...advised, ...printsOf(steps, transcript.droppedPrints) };
+    return { ...explained, ...printsOf(steps, transcript.droppedPrints) };
   }
-  const { problem, facts, place, printed } = readStop(stop.node, result.failure, stop.printed, paths);
+  const { problem: usual, facts, place, printed } = readStop(stop.node, result.failure, stop.printed, paths);
+  // An error of the program is in its own words.
+  const problem = facts?.thrown === undefined ? wordedFor(result.library, usual) : usual;
   const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
   return {
     ...withCauses(
@@ -87,13 +89,6 @@ function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
   const kind = round.some(({ step }) => step.timer !== null) ? "timers" : "messages";
   const problem = `This is a storm of ${kind}. ${failure.problem}`;
   return withCauses({ ...withoutAdvice(failure), problem }, "One round of what repeats", round);
-}
-
-/** The rules ask for reports, which the library for Go derives from a node's state. */
-function withReportNote(failure: Failure): Failure {
-  const { rule } = failure;
-  if (rule === undefined || !/report|raft_role/i.test(rule)) return failure;
-  return { ...failure, rule: `${rule} In Go, the line with node.Watch and node.Report sends all reports for you.` };
 }
 
 /** The libraries only warn of what a program may do on purpose, such as ignoring a message. */

@@ -2,6 +2,7 @@
 
 import { z } from "zod";
 import { type Shell, UserError } from "../../base/shell.ts";
+import { wordedFor } from "../../check/raft/wording.ts";
 import { stageNames } from "../../tester/plan/stage-names.ts";
 import type { ProgramCommand } from "../../tester/programs/command.ts";
 import { findCommand } from "../../tester/programs/find-program.ts";
@@ -24,6 +25,7 @@ import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
 import { CommandRecording, traceOfRecorded, traceOfStart } from "./command-recording.ts";
 import { historyOf } from "./command-steps.ts";
+import { readProgramFiles } from "./program-files.ts";
 
 /** A learner's program, and its folder. */
 export type LabCommand = LabPaths & { readonly command: ProgramCommand };
@@ -69,7 +71,9 @@ export class CommandSession implements Session {
   }
 
   hintsFor(failure: LabFailure): readonly Hint[] {
-    return hintsFor(this.#lab, failure, "");
+    const sources = readProgramFiles(this.#workspace).map(({ source }) => source);
+    const hints = hintsFor(this.#lab, failure, sources.join("\n"));
+    return hints.map(({ name, text }) => ({ name, text: wordedFor(failure.facts?.library, text) }));
   }
 
   async #gradeStage(check: CheckName, follower: Follower): Promise<Result> {
@@ -188,7 +192,9 @@ function resultOf(check: CheckName, testRun: ReportedRun, transcript: Transcript
   }
   const { summary, failure } = stageOutcome(runs, found);
   const results = [{ check, isPassed: failure === null, summary: [summary, ...remarksOn(testRun)].join(", ") }];
-  return { results, failure: failure && { ...diagnoseRun(failure, result, transcript, paths), check } };
+  if (failure === null) return { results, failure };
+  const diagnosis = diagnoseRun(failure, result, transcript, paths);
+  return { results, failure: { ...diagnosis, facts: { ...diagnosis.facts, library: result.library }, check } };
 }
 
 /** What limits a stage's result. Other programs with turns must repeat, so that goes without saying. */

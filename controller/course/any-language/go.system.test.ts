@@ -141,6 +141,26 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     expect(lastErrors.join(" ")).toContain(placeOf("first"));
   });
 
+  test.each([
+    ["a panic", "panic(0)"],
+    ["a deadlock", "mu.Lock()"],
+  ])("given %s in a package with a file of the same name, then the failure is in that file", async (_what, line) => {
+    mkdirSync(join(path, "parts"), { recursive: true });
+    const part = `package parts\nimport "sync"\nfunc Use(mu *sync.Mutex) { mu.Lock()\n${line} }\n`;
+    writeFileSync(join(path, "parts/raft.go"), part);
+    const { source } = startWith("go parts.Use(&r.mu)");
+    const { failure } = await gradeOf(source.replace('"sync"', '"raft/parts"\n\t"sync"'));
+    expect(failure.place).toBe("parts/raft.go:4");
+  });
+
+  test("given a candidate that keeps its role, then the failure names it, and its advice speaks Go", async () => {
+    const source = answer.replace("\tr.become(follower, args.Term)\n", "");
+    const { violation, advice } = await testOf(source, "--stage elect --schedule rivals");
+    expect(violation).toMatchObject({ cause: "a candidate does not yield to the leader of its term", rule: advice });
+    expect(violation.problem).toContain('first "AppendEntries"');
+    expect(advice).toMatch(/and accept the entries\.$/);
+  });
+
   test("given the answer, then it passes a stage in virtual time, and a run in real time", async () => {
     expect(await testOf(answer, "--stage restart --schedule write:A,crash:AB,start:AB,agree")).toMatchObject({
       verdict: "valid",

@@ -3,6 +3,7 @@
 import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
+import { wordedFor } from "../../check/raft/wording.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { StageName } from "../plan/stage-names.ts";
@@ -165,7 +166,7 @@ export function caveatsOf({
         "That distorts the latencies, and can cause timeouts and retries. Repeat the run when the machine is idle.",
     );
   }
-  if (result.hasThreads === true) caveats.push(threadsCaveat(repeats));
+  if (result.hasThreads === true) caveats.push(wordedFor(result.library, threadsCaveat(repeats)));
   else if (difference !== null) {
     caveats.push(
       "Two runs with the same seed were different, so this program cannot be repeated exactly. The usual causes: a clock, randomness, a thread, the order of a map, or files from an earlier run.",

@@ -3,6 +3,7 @@
 import { getHeapStatistics } from "node:v8";
 import { grouped, seconds } from "../../base/words.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
+import { isLibrary, type Library } from "../../check/raft/wording.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { EndlessTurn } from "../programs/failures.ts";
 import type { GoroutineDelay, HostListener, StartHost } from "../programs/host-listener.ts";
@@ -44,6 +45,8 @@ export class RunDriver {
   readonly awaits: AwaitChange[] = [];
   /** See `HostListener.onThreads`. */
   hasThreads = false;
+  /** What the programs have named in `init_ok`. */
+  library: Library | undefined;
   /** `null` unless the program's goroutines can be delayed. */
   delays: GoroutineDelay[] | null = null;
   readonly #guard: Guard | null;
@@ -72,6 +75,7 @@ export class RunDriver {
     this.#watcher = watcher;
     const listener: HostListener = {
       onHandshake: (message) => {
+        if (isLibrary(message.body["library"])) this.library = message.body["library"];
         for (const step of ["send", "recv"] as const) settings.onMessage?.(step, message, this.run.world.nowUs);
       },
       onReady: (node) => this.#act(() => this.run.isReady(node)),

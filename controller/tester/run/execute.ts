@@ -149,9 +149,9 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;
   }
-  const { run, interrupted, lagUs, stalls, awaits, caveats, hasThreads, delays } = driver;
+  const { run, interrupted, lagUs, stalls, awaits, caveats, hasThreads, delays, library } = driver;
   const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
-  return { ...run.result(failure), ...observed, ...(delays !== null && { delays }) };
+  return { ...run.result(failure), ...observed, ...(delays !== null && { delays }), ...(library && { library }) };
 }
 
 /** What the processes of one run share. */

@@ -2,6 +2,7 @@
 
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
+import type { Library } from "../../check/raft/wording.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { Backing } from "../../experiment/programs/backing.ts";
@@ -108,6 +109,8 @@ export type RecordedRun = {
   readonly isVirtualTime?: true;
   /** Set in virtual time if the program's own scheduler orders its threads, so that a correct program need not repeat a run. */
   readonly hasThreads?: true;
+  /** Set if advice needs the words of the program's library. */
+  readonly library?: Library;
   /** In the order of their beginning. Missing unless the program's goroutines can be delayed. Not stored. */
   readonly delays?: readonly GoroutineDelay[];
   /** Missing unless the run belongs to a stage. */

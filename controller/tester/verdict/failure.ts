@@ -1,5 +1,6 @@
 /** Judges a run that its program has ended: by an error, by its exit, or by exceeding a limit. */
 
+import { wordedFor } from "../../check/raft/wording.ts";
 import { broken, type Judged } from "../../check/workloads/calls.ts";
 import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
@@ -20,7 +21,7 @@ export function judgeFailure(
 ): Judged {
   const doubt = doubtAbout(failure, result, workload);
   if (doubt !== null) return { name, verdict: "unknown", reason: `${failure.message} ${doubt}`, calls: [] };
-  const judged = broken(name, failure.message, []);
+  const judged = broken(name, wordedFor(result.library, failure.message), []);
   const endUs = result.events.at(-1)?.atUs ?? 0;
   // Messages that piled up during a stall look like a flood.
   return result.isFlooded === true && stalls.explainWait(endUs - 1, endUs) ? stalls.excuse(judged) : judged;

@@ -7,6 +7,7 @@ import { slackOf } from "../../check/raft/boots.ts";
 import { type CheckedReports, checkReports } from "../../check/raft/check-reports.ts";
 import { rules } from "../../check/raft/rules.ts";
 import type { RaftViolation } from "../../check/raft/violation.ts";
+import { wordedFor } from "../../check/raft/wording.ts";
 import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
 import type { Losses } from "../../check/workloads/losses.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
@@ -118,8 +119,9 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const rule = violation?.rule ?? (failure === null ? rules.read : null);
   // The earlier stages have passed, so the snapshots are the likelier cause.
   const blamesSnapshots = stage?.stageCase.stage === "snapshot" && rule !== null && !rule.includes("snapshot");
-  const advice = blamesSnapshots ? `${rules.snapshot} ${rule}` : rule;
-  return { ...judged, advice, steps: raftStory(result, violation, wrong.calls) };
+  const advice = rule && wordedFor(result.library, blamesSnapshots ? `${rules.snapshot} ${rule}` : rule);
+  const worded = violation && { ...violation, rule: wordedFor(result.library, violation.rule) };
+  return { ...judged, advice, violation: worded, steps: raftStory(result, violation, wrong.calls) };
 }
 
 /** `undefined` if all promises are kept. */

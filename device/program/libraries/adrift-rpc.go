@@ -962,6 +962,13 @@ func (box *mailbox) take() []byte {
 	return line
 }
 
+// libraryName lets the bench word its advice for this library.
+var libraryName = "adrift-rpc.go"
+
+func initAnswer(init incoming) map[string]any {
+	return map[string]any{"type": "init_ok", "in_reply_to": init.Body.MsgID, "library": libraryName}
+}
+
 // ---- Virtual time: the node acts in turns. ----
 
 // wakeEvery is how late a message may leave after a timer has ended. Go does not reveal when its next timer ends, so the node asks the
@@ -993,7 +1000,8 @@ func (withoutScheduler) ReportWaits(time.Duration, func(int, int, string, int)) 
 // goroutines wait.
 func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	// Before start, whose failure the bench would otherwise take for a refusal of turns.
-	answer := map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true}
+	answer := initAnswer(first)
+	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.Src, answer})
 	go watchTurns(link, n.ID)
@@ -1167,7 +1175,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	}
 	n.hasOutput = make(chan struct{}, 1)
 	start(n)
-	link.write(n.ID, outgoing{first.Src, rpcBody{Type: "init_ok", InReplyTo: first.Body.MsgID}})
+	link.write(n.ID, outgoing{first.Src, initAnswer(first)})
 	go n.keepWriting(link)
 	for {
 		if line, message := link.receive(); message.Body.InReplyTo != 0 {
@@ -1389,8 +1397,18 @@ type place struct {
 	line int
 }
 
+// programFolder is where the paths in messages begin, since packages may have files of the same name.
+var programFolder = func() string {
+	_, libraryFile, _, _ := runtime.Caller(0)
+	return filepath.Dir(libraryFile)
+}()
+
 func (at place) String() string {
-	return fmt.Sprintf("%s:%d", filepath.Base(at.file), at.line)
+	name, err := filepath.Rel(programFolder, at.file)
+	if err != nil || !filepath.IsLocal(name) {
+		name = filepath.Base(at.file)
+	}
+	return fmt.Sprintf("%s:%d", filepath.ToSlash(name), at.line)
 }
 
 // describeAll leaves out a goroutine that does the same as an earlier one.

@@ -8,6 +8,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"os"
+	"path/filepath"
 	"reflect"
 	"slices"
 	"strings"
@@ -54,6 +55,7 @@ func main() {
 		return
 	}
 	os.Stdout = labrpc.Stdout
+	libraryName, programFolder = "labrpc", filepath.Join(programFolder, "raft")
 	Run(func(node *Node) {
 		takesSnapshots := os.Getenv("ADRIFT_SNAPSHOTS") != ""
 		// The fields do not show where a compacted log begins. And only in virtual time do all goroutines rest while they are read.

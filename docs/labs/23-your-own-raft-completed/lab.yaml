@@ -83,39 +83,39 @@ checks:
 mistakes:
   another-store:
     when: '"the committed log explains the answers"|"linearizable"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: This node's store is not what its log gives. Is the store replaced exactly when a snapshot is loaded or installed? Are its keys still numbers after JSON? Does applying continue just after the snapshot?
   loses-entries:
     when: '"a committed entry is never removed"|"a follower keeps the entries'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: A snapshot or an AppendEntries can be older than the follower's log. Ignore a snapshot that ends within the committed entries, and keep the entries after one that matches.
   keeps-entries:
     when: '"log matching"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: Entries may follow a snapshot only if the log had its last entry, with the same term. Reports count indexes from the very first entry, and after a start `raft_snapshot` replaces `raft_log`.
   unsaved:
     when: '"the log survives a crash"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: Save a snapshot from the leader before you confirm it. After a start, report it with the entries after it.
   wrong-end:
     when: '"a snapshot ends with'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: A snapshot has the term of its last entry, which may be older than the node's term. Look it up before you shorten the log.
   old-snapshot:
     when: kept arriving
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: A message that the node refuses must not restart its election timer. Does it refuse an InstallSnapshot of an older term, as it does an AppendEntries?
   empty-log:
     when: '"votes are for logs that are up to date"|"leader completeness"|"a leader is elected"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: Just after a snapshot, the log may be empty. Its last index and term are then those of the snapshot, for candidates and for voters.
   confirms-too-much:
     when: '"a committed entry is on a majority"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: The result of InstallSnapshot confirms only the entries in that snapshot. And a snapshot may cover only committed entries.
   stuck:
     when: '"all nodes catch up"|"clients are answered"|"a leader stays"'
-    code: raft_snapshot
+    code: raft_snapshot|Compacted\{
     hint: Does the leader send its snapshot, again if necessary, when the entry at `nextIndex` is gone? Does the follower answer a snapshot that it ignores, and does `nextIndex` move on then?
 
 end: |

@@ -5,7 +5,6 @@ import { copyOfFields } from "../../../../device/node/copy.ts";
 import type { Node, Program } from "../../../../device/node/index.ts";
 import { isReport, MalformedReport, ReportReader } from "../../../../device/node/raft-reports.ts";
 import { count, listed, seconds } from "../../../base/words.ts";
-import type { RaftProperty } from "../../../check/raft/violation.ts";
 import { meshBench } from "../../../tester/plan/node-bench.ts";
 import { type StageName, stageNames } from "../../../tester/plan/stage-names.ts";
 import type { StageCase } from "../../../tester/plan/stage-schedule.ts";
@@ -30,8 +29,6 @@ import { raftRecording, raftRules } from "./raft-rules.ts";
 const pictureColumns = 64;
 /** Every stage demands this besides its own promise. */
 const progressPromise = "nodes make progress while a majority can reach each other";
-/** These end a run as a lack of progress does, but belong to the promise of their stage. */
-const costs: readonly RaftProperty[] = ["a follower catches up in few round trips", "the saved state stays small"];
 
 /** Creates the check of a stage. */
 export function stageCheck(stage: StageName): Check {
@@ -89,9 +86,7 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
     problem: property === "program" ? programProblem : `Broken: "${property}". ${problem}`,
     facts: { property },
     isStorm,
-    ...(violation !== null &&
-      violation === result.stage?.stall &&
-      !costs.includes(violation.property) && { promise: progressPromise }),
+    ...(violation?.stuck !== undefined && { promise: progressPromise }),
     ...(violation !== null && { endMs: violation.atUs / 1_000 }),
     ...(rule !== null && { rule }),
     found: `${nodeCount} nodes, ${schedule === "none" ? "no fault" : `the schedule ${schedule}`}, seed ${seed}`,

@@ -47,6 +47,7 @@ function wayToDebug({ file, args }: ProgramCommand): string | null {
   const ways: readonly (readonly [language: RegExp, way: string])[] = [
     [/\.[cm]?[jt]s\b/, "console.error(…)"],
     [/python|\.py\b/, "print(…, file=sys.stderr)"],
+    [/\.adrift-go\b/, "log.Println(…)"],
     [/ruby|\.rb\b/, "warn(…)"],
   ];
   return ways.find(([language]) => language.test(command))?.[1] ?? null;

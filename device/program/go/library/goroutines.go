@@ -31,8 +31,18 @@ type place struct {
 	line int
 }
 
+// programFolder is where the paths in messages begin, since packages may have files of the same name.
+var programFolder = func() string {
+	_, libraryFile, _, _ := runtime.Caller(0)
+	return filepath.Dir(libraryFile)
+}()
+
 func (at place) String() string {
-	return fmt.Sprintf("%s:%d", filepath.Base(at.file), at.line)
+	name, err := filepath.Rel(programFolder, at.file)
+	if err != nil || !filepath.IsLocal(name) {
+		name = filepath.Base(at.file)
+	}
+	return fmt.Sprintf("%s:%d", filepath.ToSlash(name), at.line)
 }
 
 // describeAll leaves out a goroutine that does the same as an earlier one.

@@ -128,3 +128,10 @@ func (box *mailbox) take() []byte {
 	box.isFull = false
 	return line
 }
+
+// libraryName lets the bench word its advice for this library.
+var libraryName = "adrift-rpc.go"
+
+func initAnswer(init incoming) map[string]any {
+	return map[string]any{"type": "init_ok", "in_reply_to": init.Body.MsgID, "library": libraryName}
+}

@@ -13,7 +13,7 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	}
 	n.hasOutput = make(chan struct{}, 1)
 	start(n)
-	link.write(n.ID, outgoing{first.Src, rpcBody{Type: "init_ok", InReplyTo: first.Body.MsgID}})
+	link.write(n.ID, outgoing{first.Src, initAnswer(first)})
 	go n.keepWriting(link)
 	for {
 		if line, message := link.receive(); message.Body.InReplyTo != 0 {

@@ -43,7 +43,8 @@ func (withoutScheduler) ReportWaits(time.Duration, func(int, int, string, int)) 
 // goroutines wait.
 func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	// Before start, whose failure the bench would otherwise take for a refusal of turns.
-	answer := map[string]any{"type": "init_ok", "in_reply_to": first.Body.MsgID, "turns": true, "threads": true}
+	answer := initAnswer(first)
+	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.Src, answer})
 	go watchTurns(link, n.ID)
