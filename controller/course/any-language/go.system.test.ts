@@ -71,7 +71,7 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     ],
     [
       "a race between handlers in different turns",
-      /data race.*writes it at raft/,
+      /data race.*writes it at (?:my-labs\/19-your-own-raft\/)?raft\.go/,
       `count := 0
     node.Handle("Read", func(_ int, reply *int) { *reply = count }) // second
     node.Handle("Write", func(value int, _ *int) { count = value }) // first
