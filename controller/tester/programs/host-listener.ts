@@ -9,7 +9,7 @@ import type { Bypass } from "./bypass.ts";
 /** How far a program with threads may lag. */
 export type Lag = Pick<TurnTimes, "delay_max" | "poll">;
 
-/** A goroutine that the scheduler has held up. `before` is `start`, `lock`, `channel` or `call`, and `place` is like `raft.go:12`. */
+/** A goroutine that the scheduler has held up. `before` is `start`, `lock`, `unlocked`, `channel` or `call`, and `place` is like `raft.go:12`. */
 export type GoroutineDelay = {
   readonly node: string;
   readonly place: string;

@@ -9,6 +9,7 @@ const gaps: Readonly<Record<string, string>> = {
   lock: "before the lock",
   channel: "before it uses the channel",
   call: "before the call",
+  unlocked: "after an Unlock, before the statement",
 };
 
 const lesson =
@@ -100,6 +101,6 @@ function withDelays(
 }
 
 function delayText({ node, place, before, fromUs, toUs }: GoroutineDelay): string {
-  const length = toUs === null ? "" : ` for ${grouped(Math.ceil((toUs - fromUs) / 1_000))} ms`;
+  const length = toUs === null || toUs === fromUs ? "" : ` for ${grouped(Math.ceil((toUs - fromUs) / 1_000))} ms`;
   return `A goroutine of ${node} is delayed${length} ${gaps[before] ?? "before the statement"} at ${place}.`;
 }

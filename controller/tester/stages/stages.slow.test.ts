@@ -8,7 +8,8 @@ import { basicStageNames } from "../plan/stage-names.ts";
 import { tryProgram } from "../run/run.fixture.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
 import { raftOf, type Style } from "./raft.fixture.ts";
-import { casesForCalls, casesOfStage } from "./schedules/plots.ts";
+import { casesOfStage } from "./schedules/plots.ts";
+import { casesForThreads } from "./schedules/threads.ts";
 
 const styles: readonly Style[] = [
   { timeoutMs: 5_000, reports: "whole log", dummy: "at 0", forwards: "as client" },
@@ -279,8 +280,8 @@ test("a malformed report is shown with what it must look like", () => {
   );
 });
 
-test.each(styles)("a correct Raft passes the cases for blocking calls, in the style %j", (style) => {
-  const cases = basicStageNames.flatMap((stage) => casesForCalls(stage, {}));
+test.each(styles)("a correct Raft passes the cases for threads, in the style %j", (style) => {
+  const cases = basicStageNames.flatMap((stage) => casesForThreads(stage, [], { canDelay: true }));
   expect(cases.map((each) => tryCase(raftOf(style), each)?.problem)).toEqual(cases.map(() => undefined));
 });
 

@@ -34,6 +34,8 @@ const plotsForDelays: Readonly<Partial<Record<StageName, readonly Plot[]>>> = {
   ],
   // A leader with requests under way is deposed by a refusal, which leaves its log as it is.
   split: [[3, `busy${",cut:A,elect:B,write:B,writes:A,cut:AC,wait,heal,agree,elect:A".repeat(3)}`, 12]],
+  // Handlers overtake each other on a node that the majority needs, and what it has saved last counts.
+  restart: [[3, `busy${",cut:C,writes:A,wait,crash:AB,start:AB,heal,elect:A".repeat(3)}`, 8]],
 };
 
 /** Adapts the cases of a stage. The aimed ones stay without delays, which could make them miss their aim. */

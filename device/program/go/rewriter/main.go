@@ -1,7 +1,7 @@
 //go:build go1.25
 
-// The rewriter prepares the files of a program for the scheduler. It inserts a call of Pause wherever a goroutine starts, locks, uses
-// a channel or makes a call, and replaces the types of locks. It adds no line, so all line numbers stay the user's.
+// The rewriter prepares the files of a program for the scheduler. It inserts a call of Pause wherever a goroutine starts, locks, goes on
+// after an Unlock, uses a channel or makes a call, and replaces the types of locks. All line numbers stay the user's.
 //
 // A delay is possible at any statement, so a wrong guess about a name, such as Lock, does no harm.
 //
@@ -89,9 +89,11 @@ func (f *file) insertPauses(started map[string]bool) {
 		case *ast.CommClause:
 			statements = node.Body
 		}
-		for _, statement := range statements {
+		for at, statement := range statements {
 			if gap := gapBefore(statement); gap != "" {
 				f.pause(statement.Pos(), gap)
+			} else if at > 0 && isUnlock(statements[at-1]) && hasCall(statement) {
+				f.pause(statement.Pos(), "unlocked")
 			}
 		}
 	}
@@ -126,6 +128,24 @@ func gapBefore(statement ast.Stmt) (gap string) {
 		return gap == ""
 	})
 	return gap
+}
+
+func isUnlock(statement ast.Stmt) bool {
+	if statement, ok := statement.(*ast.ExprStmt); ok {
+		call, isCall := statement.X.(*ast.CallExpr)
+		return isCall && (nameOf(call.Fun) == "Unlock" || nameOf(call.Fun) == "RUnlock")
+	}
+	return false
+}
+
+// hasCall excludes a statement such as a bare return, whose delay no other goroutine could notice.
+func hasCall(statement ast.Stmt) bool {
+	for node := range ast.Preorder(statement) {
+		if _, ok := node.(*ast.CallExpr); ok {
+			return true
+		}
+	}
+	return false
 }
 
 func nameOf(function ast.Expr) string {
