@@ -12,6 +12,7 @@ import (
 	"reflect"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
 
 	"course/labrpc"
@@ -135,6 +136,7 @@ func (h *host) handle(method reflect.Method, encoded json.RawMessage) any {
 // are checked, whose changes must be known before their effects.
 func (h *host) watch(saved disk, holdsMessages bool) {
 	var isAsking atomic.Bool
+	var saving sync.Mutex // in real time, several goroutines report
 	ask := func() {
 		<-h.isMade
 		h.watcher.report()
@@ -146,6 +148,8 @@ func (h *host) watch(saved disk, holdsMessages bool) {
 		} else if !isAsking.Swap(true) {
 			go ask()
 		}
+		saving.Lock()
+		defer saving.Unlock()
 		if state, snapshot := h.persister.AdriftContent(); !bytes.Equal(state, saved.State) || !bytes.Equal(snapshot, saved.Snapshot) {
 			saved = disk{state, snapshot}
 			h.node.Save(saved)

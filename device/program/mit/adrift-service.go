@@ -7,6 +7,7 @@ package main
 import (
 	"encoding/json"
 	"fmt"
+	"os"
 	"reflect"
 	"strings"
 	"sync"
@@ -171,7 +172,7 @@ func (s *service) install(raft courseRaft, message applyMessage) {
 	if len(message.Snapshot) == 0 && message.SnapshotIndex <= 0 {
 		return
 	}
-	if asked, ok := raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok {
+	if asked, ok := raft.(interface{ CondInstallSnapshot(int, int, []byte) bool }); ok && os.Getenv("ADRIFT_COND_INSTALL") != "" {
 		if !asked.CondInstallSnapshot(message.SnapshotTerm, message.SnapshotIndex, message.Snapshot) {
 			return
 		}
@@ -186,6 +187,9 @@ func (s *service) install(raft courseRaft, message applyMessage) {
 
 func (s *service) restore(snapshot []byte, source string) {
 	s.state = serviceState{}
+	if len(snapshot) == 0 {
+		die(source+" an empty snapshot. Saving nil erases it, so save the latest one each time, also after a restart.", nil)
+	}
 	if json.Unmarshal(snapshot, &s.state) != nil || s.state.Store == nil {
 		die(fmt.Sprintf("%s a snapshot of %d bytes that was never passed to Snapshot.", source, len(snapshot)), nil)
 	}

@@ -53,6 +53,13 @@ describe.skipIf(lacksRecentGo())("a Raft in the layout of MIT's course", { timeo
     },
   );
 
+  test("given real time, then the node around the Raft has no race, and saves its state", async () => {
+    const options = "--real --stage restart --schedule writes:A,crash:ABC,start:ABC";
+    const { verdict, promises } = await testOf(options, writeCourseRaft(2025));
+    expect(verdict, JSON.stringify(promises)).not.toBe("invalid");
+    expect(promises).toContainEqual(expect.objectContaining({ name: "raft" }));
+  });
+
   test("given no stage, then the stages run up to the first that fails, whose run is stored", async () => {
     const raft = writeCourseRaft(2025, [["CommandIndex: applied + 1", "CommandIndex: applied + 2"]]);
     const { status, stages, violation, repeat, run } = await testOf("", raft);

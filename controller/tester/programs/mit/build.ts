@@ -50,7 +50,7 @@ export function buildCourseRaft(raftFolder: string, fields: readonly string[], f
     args: fields,
     // A Raft may write its logs into the current folder.
     folder: join(buildFolder, "raft"),
-    environment: { ...process.env, ...program.environment },
+    environment: { ...process.env, ...program.environment, ADRIFT_COND_INSTALL: sources.usesCondInstall ? "1" : "" },
     courseRaft: { whyNoSnapshots: whyNoSnapshots(sources) },
   };
   if (fields.length > 0) checkFields(command);

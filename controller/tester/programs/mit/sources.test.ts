@@ -46,8 +46,16 @@ test.each([
   ["{\n\t// Your code here.\n\n}", "the method Snapshot is still empty"],
   ["{ rf.trim(index) }", null],
 ])("given a method Snapshot with the body %j, then the reason to skip snapshots is %j", (body, reason) => {
-  const snapshot = `type ApplyMsg struct{ SnapshotValid bool }\nfunc (rf *Raft) Snapshot(index int, snapshot []byte) ${body}\n`;
+  const snapshot = `type ApplyMsg struct{ SnapshotValid bool; SnapshotIndex int }\nfunc (rf *Raft) Snapshot(index int, snapshot []byte) ${body}\n`;
   expect(whyNoSnapshots(collectSources(raftFolderWith({ "raft/raft.go": make + snapshot })))).toBe(reason);
+});
+
+test.each([
+  ["if m.SnapshotValid && rf.CondInstallSnapshot(term, index, data) {}", true],
+  ["if m.SnapshotValid {} // rf.CondInstallSnapshot(term, index, data)", false],
+])("given tests with the line %j, then whether the service asks before it installs is %j", (line, asks) => {
+  const folder = raftFolderWith({ "raft/raft.go": make, "raft/config.go": `import "testing"\n${line}\n` });
+  expect(collectSources(folder).usesCondInstall).toBe(asks);
 });
 
 test("given another function Make, or one in a comment, then the folder has no Raft of the course", () => {

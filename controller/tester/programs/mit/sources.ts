@@ -13,6 +13,8 @@ export type RaftSources = {
   readonly files: ReadonlyMap<string, string>;
   /** The user's folder, by its name in the module. */
   readonly folders: ReadonlyMap<string, string>;
+  /** Whether a service calls `CondInstallSnapshot`, if there is one. Not so if the folder has tests that never do, as since 2023. */
+  readonly usesCondInstall: boolean;
 };
 
 type GoModule = { readonly root: string; readonly name: string; readonly text: string };
@@ -40,6 +42,7 @@ export function collectSources(raftFolder: string): RaftSources {
   const module = moduleAround(raftFolder);
   const files = new Map<string, string>();
   const folders = new Map([["raft", raftFolder]]);
+  const leftOut: string[] = [];
   let usesOtherModules = false;
   const pathInCopy = (path: string, importer: string): string => {
     if (suppliedPackages.includes(posix.basename(path))) return `course/${posix.basename(path)}`;
@@ -53,7 +56,10 @@ export function collectSources(raftFolder: string): RaftSources {
   for (const [name, folder] of folders) {
     for (const path of goFilesIn(folder)) {
       const text = read(path).replaceAll("\r\n", "\n");
-      if (name === "raft" && ofCourse.test(text) && !/^func Make\(/m.test(text)) continue;
+      if (name === "raft" && ofCourse.test(text) && !/^func Make\(/m.test(text)) {
+        leftOut.push(withoutComments(text));
+        continue;
+      }
       const rewrite = (declaration: string) =>
         declaration.replaceAll(/\/\/.*|"([^"\n]+)"/g, (comment, imported?: string) =>
           imported === undefined ? comment : `"${pathInCopy(imported, folder)}"`,
@@ -66,15 +72,17 @@ export function collectSources(raftFolder: string): RaftSources {
     [...files].flatMap(([path, text]) => (/^raft\//.test(path) ? text : [])),
   );
   if (persister !== null) files.set("raft/adrift-persister.go", persister);
-  return { files: new Map([...files, ...moduleFiles(module, usesOtherModules)]), folders };
+  const services = leftOut.filter((text) => text.includes(".SnapshotValid"));
+  const usesCondInstall = services.length === 0 || services.some((text) => text.includes(".CondInstallSnapshot("));
+  return { usesCondInstall, files: new Map([...files, ...moduleFiles(module, usesOtherModules)]), folders };
 }
 
 /** Why the Raft has no snapshots, as part of a sentence; `null` if it may have them. */
 export function whyNoSnapshots({ files }: RaftSources): string | null {
   const code = withoutComments([...files.values()].join("\n"));
   const [, body] = /^func \(\w+ \*Raft\) Snapshot\(\w+ int, \w+ \[\]byte\) \{\s*(.)/m.exec(code) ?? [];
-  if (body === undefined || !/\bSnapshotValid\b/.test(code))
-    return "the Raft lacks Snapshot(index, snapshot) or ApplyMsg.SnapshotValid, which the course has had since 2021";
+  if (body === undefined || !["SnapshotValid", "SnapshotIndex"].every((field) => code.includes(field)))
+    return "the Raft lacks Snapshot(index, snapshot) or its fields in ApplyMsg, which came in 2021";
   return body === "}" ? "the method Snapshot is still empty" : null;
 }
 
