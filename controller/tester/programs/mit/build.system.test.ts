@@ -53,6 +53,13 @@ describe.skipIf(lacksRecentGo())("a Raft in the layout of MIT's course", { timeo
     },
   );
 
+  test("given a loop that sleeps until its deadline has passed, then it stays in virtual time", async () => {
+    const loop =
+      "for due := time.Now(); ; due = due.Add(10 * time.Millisecond) {\nfor !time.Now().After(due) { time.Sleep(time.Until(due)) }";
+    const raft = writeCourseRaft(2025, [[/for range time\.Tick.*/, loop]]);
+    expect(await testOf("--stage elect --schedule none", raft)).toMatchObject({ verdict: "valid", time: "virtual" });
+  });
+
   test("given real time, then the node around the Raft has no race, and saves its state", async () => {
     const options = "--real --stage restart --schedule writes:A,crash:ABC,start:ABC";
     const { verdict, promises } = await testOf(options, writeCourseRaft(2025));

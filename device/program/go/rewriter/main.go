@@ -43,6 +43,7 @@ func main() {
 		for _, each := range files {
 			each.insertPauses(started)
 			each.replaceLocks()
+			each.passDeadlines()
 			check(os.WriteFile(copies[each.positions.Name()], each.edited(job.Scheduler), 0o666))
 		}
 	}
@@ -156,6 +157,30 @@ func nameOf(function ast.Expr) string {
 		return function.Sel.Name
 	}
 	return ""
+}
+
+// passDeadlines adds a nanosecond to each sleep for a computed time. A real clock has passed the deadline when such a sleep
+// ends, and a loop that waits for that would spin for ever on a clock that stands exactly there.
+func (f *file) passDeadlines() {
+	isDifference := func(value ast.Expr) bool {
+		call, ok := value.(*ast.CallExpr)
+		return ok && (nameOf(call.Fun) == "Sub" || nameOf(call.Fun) == "Until")
+	}
+	differences := map[string]bool{}
+	for node := range ast.Preorder(f.tree) {
+		if assignment, ok := node.(*ast.AssignStmt); ok && isDifference(assignment.Rhs[0]) {
+			differences[f.textOf(assignment.Lhs[0])] = true
+		}
+		if call, ok := node.(*ast.CallExpr); ok && f.textOf(call.Fun) == "time.Sleep" && len(call.Args) == 1 {
+			if duration := call.Args[0]; isDifference(duration) || differences[f.textOf(duration)] {
+				f.edits = append(f.edits, edit{duration.End(), duration.End(), "+1"})
+			}
+		}
+	}
+}
+
+func (f *file) textOf(node ast.Node) string {
+	return string(f.source[f.positions.Offset(node.Pos()):f.positions.Offset(node.End())])
 }
 
 func (f *file) replaceLocks() {
