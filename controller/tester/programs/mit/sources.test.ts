@@ -58,6 +58,8 @@ test.each([
   expect(collectSources(folder).usesCondInstall).toBe(asks);
 });
 
-test("given another function Make, or one in a comment, then the folder has no Raft of the course", () => {
+test("given another function Make, one in a comment, or one in a program with glue, then the folder has no Raft of the course", () => {
   expect(hasCourseRaft(raftFolderWith({ "raft/raft.go": `func Make(size int) {}\n/*\n${make}*/` }))).toBe(false);
+  expect(hasCourseRaft(raftFolderWith({ "raft/raft.go": `package main\n${make}` }))).toBe(false);
+  expect(hasCourseRaft(raftFolderWith({ "raft/raft.go": `package raft\n${make}` }))).toBe(true);
 });

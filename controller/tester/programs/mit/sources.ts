@@ -31,10 +31,11 @@ const importDeclaration = /^import\s*(?:\((?:\/\/.*|[^)])*\)|.*)/gm;
 /** What Go assumes without a `go.mod`. In both, a loop has one variable for all its rounds. */
 const languageVersions = { withoutModule: "1.21", withoutLine: "1.16" };
 
-/** Whether a folder has the course's `Make`. */
+/** Whether a folder has the course's `Make`. In the package `main`, it belongs to a program with glue of its own. */
 export function hasCourseRaft(folder: string): boolean {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return false;
-  return goFilesIn(folder).some((path) => /^func Make\([^)]*\bClientEnd\b/m.test(withoutComments(read(path))));
+  const files = goFilesIn(folder).map((path) => withoutComments(read(path)));
+  return files.some((code) => /^func Make\([^)]*\bClientEnd\b/m.test(code) && !/^package main\b/m.test(code));
 }
 
 /** Reads the Raft, and the user's packages that it imports. Only the paths of imports change, so each line keeps its number. */
