@@ -18,6 +18,7 @@ import (
 	"fmt"
 	"hash/fnv"
 	"hash/maphash"
+	"io"
 	"math"
 	"math/rand"
 	"os"
@@ -848,7 +849,7 @@ func mustDecode(encoded []byte, value any) {
 // stdio is the link to the bench: one message on each line.
 type stdio struct {
 	input  *bufio.Reader
-	output *os.File
+	output io.Writer
 }
 
 var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},`)
@@ -979,6 +980,7 @@ const noRaceDetector = "This run was without Go's race detector. Adrift uses it 
 
 // adriftScheduler delays goroutines, and has locks whose waits do not stop the clock. Adrift sets it when it builds the program.
 var adriftScheduler interface {
+	Direct(file *os.File) io.ReadWriter
 	Begin(seed uint64)
 	AllowDelays(turn, msMax int64)
 	NoteChange()
@@ -989,6 +991,7 @@ var adriftScheduler interface {
 
 type withoutScheduler struct{}
 
+func (withoutScheduler) Direct(file *os.File) io.ReadWriter                     { return file }
 func (withoutScheduler) Begin(uint64)                                           {}
 func (withoutScheduler) AllowDelays(int64, int64)                               {}
 func (withoutScheduler) NoteChange()                                            {}
@@ -1005,6 +1008,9 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.Src, answer})
 	go watchTurns(link, n.ID)
+	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
+	link.input.Reset(adriftScheduler.Direct(os.Stdin))
+	link.output = adriftScheduler.Direct(link.output.(*os.File))
 	if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
 		n.addCaveat(noRaceDetector)
 	}

@@ -7,6 +7,7 @@ import (
 	"bytes"
 	"encoding/json"
 	"errors"
+	"io"
 	"os"
 	"strconv"
 	"sync"
@@ -15,7 +16,7 @@ import (
 // stdio is the link to the bench: one message on each line.
 type stdio struct {
 	input  *bufio.Reader
-	output *os.File
+	output io.Writer
 }
 
 var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},`)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"encoding/json"
+	"io"
 	"os"
 	"slices"
 	"strconv"
@@ -22,6 +23,7 @@ const noRaceDetector = "This run was without Go's race detector. Adrift uses it 
 
 // adriftScheduler delays goroutines, and has locks whose waits do not stop the clock. Adrift sets it when it builds the program.
 var adriftScheduler interface {
+	Direct(file *os.File) io.ReadWriter
 	Begin(seed uint64)
 	AllowDelays(turn, msMax int64)
 	NoteChange()
@@ -32,6 +34,7 @@ var adriftScheduler interface {
 
 type withoutScheduler struct{}
 
+func (withoutScheduler) Direct(file *os.File) io.ReadWriter                     { return file }
 func (withoutScheduler) Begin(uint64)                                           {}
 func (withoutScheduler) AllowDelays(int64, int64)                               {}
 func (withoutScheduler) NoteChange()                                            {}
@@ -48,6 +51,9 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.Src, answer})
 	go watchTurns(link, n.ID)
+	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
+	link.input.Reset(adriftScheduler.Direct(os.Stdin))
+	link.output = adriftScheduler.Direct(link.output.(*os.File))
 	if !strings.Contains(os.Getenv("GORACE"), "halt_on_error=1") {
 		n.addCaveat(noRaceDetector)
 	}
