@@ -132,6 +132,8 @@ const restored = "follower 1, vote 1 a, log 1 1=7";
 test.each([
   ["its log and its term", [...stored, "c log 1 1=7, awaits", "c continues, follower 1"]],
   ["its vote and its term", [...elected, "c vote 1 a, awaits", "c continues, follower 1"]],
+  ["its term and its next vote", [...elected, "b candidate 2, vote 2 a, awaits", "b continues, vote 2 b"]],
+  ["its next vote and its term", [...elected, "b vote 1 b, awaits", "b continues, candidate 2, vote 2 b"]],
   ["its vote and a crash", [...elected, "c vote 1 a, awaits", "c restarts, follower 0"]],
   ["a truncation and the same entries", [...committed, "b log 1, awaits", "b continues, log 1 1=7"]],
   ["a truncation and a harmless crash", [...committed, "b log 1, awaits", `b restarts, ${restored}`]],
@@ -160,6 +162,11 @@ test.each([
 
 test.each([
   ["one vote in a term", [...elected, "b awaits", "b vote 1 c"]],
+  ["one vote in a term", [...elected, "b follower 2, vote 2 c, awaits", "b continues, vote 2 b"]],
+  [
+    "a leader has the votes of a majority",
+    [...elected, "a candidate 2, vote 2 a", "b follower 2, vote 2 a, awaits", "a leader 2", "b continues, vote 2 c"],
+  ],
   ["a committed entry is never removed", [...committed, "b log 1, awaits", "b continues", "b log 1 1=7"]],
   ["a committed entry is never removed", [...committed, "b log 1, awaits", ...oneSecond, "b continues, log 1 1=7"]],
   ["a committed entry is never removed", [...committed, "a awaits", "b log 1", "b log 1 1=7"]],

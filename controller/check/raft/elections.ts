@@ -66,7 +66,9 @@ export class Elections {
     const { step, term, candidate } = vote;
     const { event, boot } = step;
     const votes = this.#votes.get(boot) ?? new Map<number, Vote>();
-    const first = votes.get(term) ?? vote;
+    const earlier = votes.get(term);
+    if (earlier !== undefined && isHalfDone(vote, "later")) return;
+    const first = earlier === undefined || isHalfDone(earlier, "earlier") ? vote : earlier;
     this.#votes.set(boot, votes.set(term, first));
     if (first.candidate !== candidate) {
       this.#earliest.note(event.atUs, () => ({
@@ -201,4 +203,21 @@ export class Elections {
       reports: [commit, event],
     }));
   }
+}
+
+/**
+ * A node may change its term and its vote in two steps, and be held up between them. It then seems to cast the vote of one term in
+ * its neighbour. If a candidate counts that vote, it lacks a majority without it.
+ */
+function isHalfDone({ step, term, candidate }: Vote, neighbour: "earlier" | "later"): boolean {
+  if (!step.isAwaiting) return false;
+  const votes = step.boot.steps.flatMap(({ event: { atUs, report } }) =>
+    report.type === "raft_vote" ? [{ ...report, atUs }] : [],
+  );
+  const other =
+    neighbour === "earlier"
+      ? votes.findLast((each) => each.term < term)
+      : votes.find((each) => each.term > term && each.atUs <= step.handlerEndUs);
+  // The vote from before a crash need not have been reported again.
+  return other === undefined ? neighbour === "earlier" && step.boot.isRestart : other.for === candidate;
 }
