@@ -104,7 +104,7 @@ mistakes:
   old-snapshot:
     when: kept arriving
     code: raft_snapshot|Compacted\{
-    hint: A message that the node refuses must not restart its election timer. Does it refuse an InstallSnapshot of an older term, as it does an AppendEntries?
+    hint: A message of an older term must not restart the election timer. Does the node refuse an InstallSnapshot of an older term, as it does an AppendEntries?
   empty-log:
     when: '"votes are for logs that are up to date"|"leader completeness"|"a leader is elected"'
     code: raft_snapshot|Compacted\{

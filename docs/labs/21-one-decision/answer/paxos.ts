@@ -19,8 +19,8 @@ type Attempt = Proposal & {
 };
 
 /**
- * Any two majorities share a node. It either reports the earlier
- * ballot's value, or rejects that ballot.
+ * Any two majorities share a node. It rejects the earlier ballot, or
+ * reports the value of that ballot or of a later one.
  */
 export default function paxos(
   node: Node,
