@@ -7,6 +7,7 @@ import type { Figure } from "../experiment/report/figure.ts";
 import type { Drawing } from "./narration/surprise-drawing.ts";
 import type { Rules } from "./play/rules.ts";
 import type { Learner } from "./script/learner.ts";
+import type { Violation } from "./trace/marks.ts";
 import type { Play } from "./trace/play.ts";
 import type { Recording } from "./trace/recording.ts";
 import type { Trace } from "./trace/trace.ts";
@@ -24,6 +25,8 @@ export type Check = {
   readonly trySeed?: (learner: Learner, seed: number) => Failure | null;
   /** Adds the lab's advice to the problem of a node that has stopped. */
   readonly adviseOn?: (problem: string) => string;
+  /** Replaces the account of a failure if the code has misled the check. */
+  readonly explain?: (learner: Learner, failure: Failure) => Failure;
   /** Without `playing`: the case that the page shows while no failure is known, as `repeat` takes it. */
   readonly usualCase?: Json;
   /** Replaces `usualCase` if `repeat` would record another run than the one to show. */
@@ -95,8 +98,14 @@ export type Facts = {
   readonly stuck?: readonly string[] | undefined;
   /** The property of Raft that is broken. */
   readonly property?: string;
+  /** The variable whose change a node of Raft has not reported. */
+  readonly unreported?: string;
+  /** Where the shown run ends, if the diagnosis has found an earlier cause than the check. */
+  readonly violation?: Violation;
   /** A node has stopped at a message for which it has no handler. */
   readonly isMissingHandler?: boolean;
+  /** A node has stopped with an error of the learner's TypeScript. */
+  readonly hasThrown?: boolean;
   /** The error with which a node's process has ended. */
   readonly thrown?: string | undefined;
   /** Set if hints need the words of the program's library. */

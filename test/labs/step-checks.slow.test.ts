@@ -105,6 +105,25 @@ test.each([
 });
 
 test.each([
+  ["always says no", "      voteGranted,\n", "voteGranted: false,", "raft-vote", /same whether it grants/],
+  ["always says yes", "      voteGranted,\n", "voteGranted: true,", "raft-vote", /same whether it grants/],
+  ["never says whether it accepts", "      ...result,\n", "", "raft-store-entries", /same whether it accepts/],
+  [
+    "restarts its timer only for entries that match",
+    /resetElectionTimer\(\);(?=\s+}\s+const result)/,
+    "if (termAt(request.prevLogIndex) === request.prevLogTerm) $&",
+    "raft-let-timer-run",
+    /current leader does not restart the election timer/,
+  ],
+])("given a Raft that %s, then that step is the first without a tick", (_name, line, slip, tick, text) => {
+  const lab = findLab("19");
+  const program = readProgram(lab, "answer/raft.ts").replace(line, slip);
+  const ticks = readInstructions(lab).flatMap((instruction) => instruction.tick ?? []);
+  const open = Object.entries(checkSteps(bundleOf(lab, program), ticks)).find(([, finding]) => finding !== null);
+  expect(open).toEqual([tick, { kind: "flawed", text: expect.stringMatching(text) }]);
+});
+
+test.each([
   ["an error", "log[0].term;", /^a node stopped with an error: TypeError/],
   ["an endless loop", "for (;;);", /The code does not return$/],
   ["a storm", 'node.send(src, { type: "request_vote", term });', /never stop sending/],

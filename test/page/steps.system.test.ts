@@ -52,9 +52,21 @@ describe.skipIf(lacksBrowser)("steps that tick by themselves", () => {
       .replace("Math.min(prevLogIndex - 1, log.length)", "0");
     await replaceCode(page, offByOne);
     await headingOf(page, "Stage 2 · Step 3 of 7: check the previous entry").waitFor();
-    await panelOf(page).getByText("Not yet: a follower does not store the leader's first entry.").waitFor();
+    await panelOf(page).getByText("Not yet: a follower does not report the leader's first entry in its log.").waitFor();
     await page.locator(".diagnosis.fails").waitFor();
     expect(await resultOf(page).textContent()).toMatch(/Broken: "clients are answered".*Check this rule/);
+  });
+
+  test("given a leader that is not reported, then the page names its line, and marks no node as stuck", async () => {
+    const page = await openLab(19);
+    const code = raftBefore("raft-append").replace('become("leader", currentTerm);', 'role = "leader";');
+    const line = code.split("\n").findIndex((text) => text.trim() === 'role = "leader";') + 1;
+    await replaceCode(page, code);
+    const status = resultOf(page).getByRole("status").filter({ hasText: "but does not report that" });
+    await status.getByRole("button", { name: `line ${line}` }).waitFor();
+    await panelOf(page).getByText("Not yet: a change of role is not reported.").waitFor();
+    await page.locator(".right[aria-busy=false]").waitFor();
+    expect(await page.getByText("stuck").count()).toBe(0);
   });
 
   test("given a Paxos that uses a ballot again, then the panel describes that bug, and no other", async () => {

@@ -81,7 +81,12 @@ export function checkAnswers(
       ? answer["value"] === null || stateOf(call).ever.has(valueText(answer["value"]))
       : entriesOf.has(storeText({ body: request }));
     if (isExplained || mayBeCutOff(call)) continue;
-    note(call, isRead ? "no committed entry gives the key this value" : "no node has committed an entry with it");
+    note(
+      call,
+      isRead
+        ? "no entry that is reported as committed gives the key this value"
+        : "no node has reported an entry with it as committed",
+    );
   }
 }
 

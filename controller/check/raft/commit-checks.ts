@@ -40,7 +40,7 @@ function checkRemoval({ step, entry, isUndone }: Suspicion, earliest: Earliest):
       property: "a follower keeps the entries of its leader",
       nodes: [event.node],
       problem:
-        `${event.node} removes ${entryText(entry)} from its log, although it is still in term ${termMin}. ` +
+        `${event.node} removes ${entryText(entry)} from its log, although it has reported no term after ${termMin}. ` +
         `The leader counts each entry that ${event.node} has confirmed towards a majority, and need not send it again.`,
       rule: rules.conflict,
       reports: [(entry.holdings.get(event.node) ?? entry).first.event, event],
@@ -73,7 +73,7 @@ function checkMajority(reports: Reports, { step: { event, role }, entry, term }:
     earliest.note(event.atUs, () => ({
       property: "a committed entry is on a majority",
       nodes: [...new Set([event.node, ...holders])],
-      problem: `${event.node} commits ${entryText(entry)}, which only ${listed(holders)} of ${nodes.length} nodes had stored ${when}.`,
+      problem: `${event.node} commits ${entryText(entry)}, which only ${listed(holders)} of ${nodes.length} nodes had reported storing ${when}.`,
       rule: role === "leader" ? rules.leaderCommit : rules.followerCommit,
       reports: [entry.first.event, event],
     }));
@@ -81,11 +81,11 @@ function checkMajority(reports: Reports, { step: { event, role }, entry, term }:
   }
   const { node, steps, restoredTerm, startUs } = loss.boot;
   const restart = steps.filter(({ isRestoring }) => isRestoring).map((step) => step.event);
-  const state = loss.of === "log" ? "without it" : `in term ${restoredTerm}`;
+  const state = loss.of === "log" ? "a log without it" : `term ${restoredTerm}`;
   earliest.note(Math.max(event.atUs, restart[0]?.atUs ?? startUs), () => ({
     property: `the ${loss.of} survives a crash`,
     nodes: [...new Set([node, event.node])],
-    problem: `${node} had stored ${entryText(entry)}, and restarts ${state}. The majority with which ${event.node} commits the entry needs ${node}.`,
+    problem: `${node} had stored ${entryText(entry)}, and reports ${state} after its restart. The majority with which ${event.node} commits the entry needs ${node}.`,
     rule: rules.persist,
     reports: [event, ...restart.slice(0, 3)],
   }));

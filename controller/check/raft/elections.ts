@@ -82,7 +82,7 @@ export class Elections {
       this.#earliest.note(event.atUs, () => ({
         property: "a node is in the latest term that it has seen",
         nodes: [event.node],
-        problem: `${event.node} votes in term ${term}, but is still in term ${step.termMin}.`,
+        problem: `${event.node} votes in term ${term}, but its latest reported term is ${step.termMin}.`,
         rule: rules.laterTerm,
         reports: [event],
       }));
@@ -119,7 +119,7 @@ export class Elections {
       property: "votes are for logs that are up to date",
       nodes: [event.node, candidate],
       problem:
-        `${event.node} votes for ${candidate} in term ${term}. Its own log ends with ${entryText(last)}, and that of ` +
+        `${event.node} votes for ${candidate} in term ${term}. Its own reported log ends with ${entryText(last)}, and that of ` +
         `${candidate} ${theirEnd}. Such a leader can lack committed entries.`,
       rule: rules.upToDate,
       reports: [own.step.event, event],
@@ -155,8 +155,8 @@ export class Elections {
       property: isTermLost ? "the term survives a crash" : "the vote survives a crash",
       nodes: [...new Set([boot.node, event.node])],
       problem:
-        `${event.node} won term ${term} with the vote of ${boot.node}, which restarts ` +
-        `${isTermLost ? `in term ${boot.restoredTerm}` : "without that vote"}. It could vote in term ${term} again.`,
+        `${event.node} won term ${term} with the vote of ${boot.node}, which reports ` +
+        `${isTermLost ? `term ${boot.restoredTerm}` : "no such vote"} after its restart. It could vote in term ${term} again.`,
       rule: rules.persist,
       reports: [...this.#votesOf(boot.node, term).map((vote) => vote.step.event), event, restart],
     }));
@@ -198,7 +198,7 @@ export class Elections {
     this.#earliest.note(Math.max(event.atUs, commit.atUs), () => ({
       property: "leader completeness",
       nodes: [...new Set([event.node, commit.node])],
-      problem: `${event.node} leads term ${term} without ${entryText(lacking)}, which ${commit.node} has committed in an earlier term.`,
+      problem: `${event.node} leads term ${term}, but its reported log lacks ${entryText(lacking)}, which ${commit.node} has committed in an earlier term.`,
       rule: rules.upToDate,
       reports: [commit, event],
     }));

@@ -147,7 +147,7 @@ export class Logs {
     this.#earliest.note(startUs, () => ({
       property: "the log survives a crash",
       nodes: [node],
-      problem: `${node} had installed a snapshot up to entry ${index}, and restarts without it.`,
+      problem: `${node} had installed a snapshot up to entry ${index}, and does not report it after its restart.`,
       rule: rules.snapshot,
       reports: [event],
     }));
@@ -213,7 +213,7 @@ export class Logs {
       this.#earliest.note(event.atUs, () => ({
         property: "a node is in the latest term that it has seen",
         nodes: [event.node],
-        problem: `${event.node} stores entry ${index} of term ${term}, but is still in term ${step.termMin}.`,
+        problem: `${event.node} stores entry ${index} of term ${term}, but its latest reported term is ${step.termMin}.`,
         rule: rules.laterTerm,
         reports: [event],
       }));

@@ -39,10 +39,11 @@ export const rules = {
   report: 'After each start, and whenever the role or the term changes, send {"type":"raft_role",…} to "bench".',
   elect:
     "Candidates: when the election timeout ends, raise the term, vote for yourself and ask all others. Draw a new random timeout each time. All servers: a higher term empties votedFor and makes you a follower. Report each new role or term.",
+  win: "Candidates: become leader with the votes of a majority. Voters: send the candidate each vote that you grant. Report each new role or term.",
   timer:
     "Followers: start an election when the election timeout ends without a heartbeat or a granted vote. A leader that steps down is a follower again, so stop its heartbeats and start its election timer, whichever message deposed it. Report each new role or term.",
   keepTimer:
-    "Followers: restart the election timer for an AppendEntries of the current leader, and for a vote that you grant. Let it run on when you refuse a vote, reject a message of a lower term, or get a client's request.",
+    "Followers: restart the election timer for each AppendEntries of the current leader, also if the logs do not match, and for a vote that you grant. Let it run on when you refuse a vote, reject a message of a lower term, or get a client's request.",
   stay: "Leaders: send heartbeats well within the election timeout. Followers: restart the election timer at each AppendEntries of the current leader. All servers: become a follower when you see a higher term, or a leader of your own. Report each new role or term.",
   yield:
     "Candidates: become a follower at an AppendEntries whose term is at least your own, not only at a higher one. Then restart the election timer, accept the entries, and report the new role.",

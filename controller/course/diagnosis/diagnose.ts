@@ -22,7 +22,7 @@ const clueStepsMax = 5_000;
 
 /** Never changes the verdict: a failure that does not happen again stays as it is. */
 export function diagnose(
-  { repeat, runAgain = repeat, adviseOn, playing }: Check,
+  { repeat, runAgain = repeat, adviseOn, explain, playing }: Check,
   learner: Learner,
   failure: Failure,
 ): Diagnosis {
@@ -43,7 +43,8 @@ export function diagnose(
   // This run is slow, and code could notice it. So nothing else is taken from it.
   const absentFields = learner.findAbsentFields(() => rerun({ stepsMax: explained.shownSteps ?? clueStepsMax }));
   const problem = adviseOn?.(explained.problem) ?? explained.problem;
-  return { ...explained, problem, ...printed, ...(absentFields.length > 0 && { absentFields }) };
+  const advised = { ...explained, problem };
+  return { ...(explain?.(learner, advised) ?? advised), ...printed, ...(absentFields.length > 0 && { absentFields }) };
 }
 
 function explainStorm(failure: Failure, { steps, stop }: NodeHistory, rerun: Rerun): Failure | null {
@@ -72,7 +73,7 @@ function explainStop(failure: Failure, history: NodeHistory, rerun: Rerun, learn
   // A missing handler has no line, but its message has one.
   const place = isMissingHandler ? (chain.at(-1)?.place ?? null) : (sentence.place ?? lastCall);
   const story = [...failure.story, sentence];
-  const facts = { ...factsOfSearch(failure), isMissingHandler };
+  const facts = { ...factsOfSearch(failure), isMissingHandler, ...(!isMissingHandler && { hasThrown: true }) };
   return { ...withoutAdvice(failure), problem, facts, place, story, ...causesOf("What led to the last step", chain) };
 }
 

@@ -1,6 +1,7 @@
 /** The steps in which a learner's code runs, and what it prints in each. */
 
 import type { Message } from "../../../device/node/index.ts";
+import type { Violation } from "../trace/marks.ts";
 import type { Recording } from "../trace/recording.ts";
 import type { Print } from "../trace/trace.ts";
 
@@ -40,6 +41,8 @@ export type Focus = {
   readonly endMs?: number | undefined;
   /** Ends the run after this many steps, since watching all of a storm takes long. Default: no limit. */
   readonly stepsMax?: number | undefined;
+  /** Where a trace ends. Default: at the violation that the check finds. */
+  readonly violation?: Violation | undefined;
 };
 
 /** Everything that nodes did in one run, up to its first error. */

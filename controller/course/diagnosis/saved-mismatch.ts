@@ -27,7 +27,10 @@ function voteText(candidate: string | null): string {
 }
 
 /** Ignores a dummy first entry. Compares from the end, since a snapshot may have replaced the beginning. */
-function logMismatch(savedTerms: readonly number[], { terms, hasSnapshot }: Reported): string | undefined {
+export function logMismatch(
+  savedTerms: readonly number[],
+  { terms, hasSnapshot }: Pick<Reported, "terms" | "hasSnapshot">,
+): string | undefined {
   const saved = savedTerms.filter((term) => term > 0);
   const { length } = terms.filter((term) => term > 0);
   if (saved.length > length || (saved.length < length && !hasSnapshot))

@@ -33,7 +33,10 @@ export function traceOf(
   if (failure === null)
     return journal.watch(() => check.tracePassed?.(learner) ?? traceOfUsualCase(check, learner)).result ?? null;
   const { problem, again, shownSteps: stepsMax } = failure;
-  const repeated = journal.watch(() => check.repeat(learner, again), { stepsMax }).result;
+  const repeated = journal.watch(() => check.repeat(learner, again), {
+    stepsMax,
+    violation: failure.facts?.violation,
+  }).result;
   if (repeated?.play !== undefined) return endingIn(problem, traceOfPlay(check, bundle, repeated.play));
   if (repeated?.recording === undefined) return traceOfPlay(check, bundle, null);
   const isSame =
@@ -116,7 +119,7 @@ function tracedLearner(bundle: Bundle, hasProbes: boolean, looks?: Looks): Learn
 }
 
 /** A script that loads only without probes, for example because it uses one of their names, still gets its run. */
-function loadProbed(bundle: Bundle): Learner {
+export function loadProbed(bundle: Bundle): Learner {
   try {
     return loadLearner(withProbes(bundle));
   } catch {

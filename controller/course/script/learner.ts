@@ -38,6 +38,7 @@ export type Mistake = {
 
 /** The learner's code. */
 export type Learner = {
+  readonly bundle: Bundle;
   /** Runs the script again, as a new process would, and returns its exports. Instances share no variable. */
   instantiate(): Readonly<Record<string, unknown>>;
   /** The text of each function that the script exports. */
@@ -104,7 +105,8 @@ export function useRealms(create: () => Evaluate): void {
 }
 
 /** Loads a script, which has the name `url` in stack traces and debuggers. Throws what the script throws. */
-export function loadLearner({ code, map, probes }: Bundle, url = scriptName): Learner {
+export function loadLearner(bundle: Bundle, url = scriptName): Learner {
+  const { code, map, probes } = bundle;
   const evaluate = createRealm();
   const journal = new Journal();
   const limits = new Limits(() => journal.history !== null);
@@ -150,6 +152,7 @@ export function loadLearner({ code, map, probes }: Bundle, url = scriptName): Le
     return offset < 0 ? null : placeAt(lines.length, lines.at(-1)?.length ?? 1);
   };
   const learner: Learner = {
+    bundle,
     instantiate: toLearner.back.carry(run),
     functionTexts: () =>
       Object.values(run())

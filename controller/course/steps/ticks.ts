@@ -8,7 +8,7 @@
 import type { RaftProperty } from "../../check/raft/violation.ts";
 import type { Facts } from "../check.ts";
 import type { LabFailure } from "../grade.ts";
-import type { Finding } from "./finding.ts";
+import { type Finding, flawed } from "./finding.ts";
 import type { Instruction } from "./instruction.ts";
 import { isChanged } from "./listing.ts";
 
@@ -70,7 +70,10 @@ export function ticksOf(instructions: readonly Instruction[], failure: LabFailur
   if (step === undefined) throw new RangeError("The lab has no instructions.");
 
   const current = instructions.indexOf(step);
-  const finding = findingOf(step) ?? null;
+  // The step checks see only reports too, so their own words may be false.
+  const unreported = failure?.facts?.unreported;
+  const finding =
+    unreported === undefined ? (findingOf(step) ?? null) : flawed(`a change of ${unreported} is not reported`);
   const isRunDescribed = finding?.kind === "missing" && !isBeyond(step) && describesRun(step);
   const isOnlyUnwritten = isRunDescribed && needsCode(step) && isHarmless(failure?.facts ?? {});
   return { failure, holding: instructions.map(holds), current, finding, isRunDescribed, isOnlyUnwritten };

@@ -1,5 +1,5 @@
 /**
- * Inserts probes into a learner's script, for the one run that the page shows. Checks run the script without them.
+ * Inserts probes into a learner's script, for the run that is shown or explained. Checks run the script without them.
  *
  * JavaScript cannot list the variables of a closure or the private fields of an object, so the script must offer them. Each
  * function, and each block with variables, opens a `Scope`. After a declaration, it gives that scope a function which reads the
@@ -20,7 +20,14 @@ import {
 } from "../diagnosis/instrument.ts";
 import type { Bundle } from "../script/learner.ts";
 import { createPlaceFinder } from "../script/places.ts";
-import { type DeclarationSite, type FunctionSite, type Probes, probeHook, type StatementSite } from "./sites.ts";
+import {
+  type DeclarationSite,
+  type FunctionSite,
+  type Probes,
+  probeHook,
+  type Sites,
+  type StatementSite,
+} from "./sites.ts";
 import {
   bodyOf,
   capturedIn,
@@ -268,12 +275,13 @@ function createsClosure(node: SyntaxNode): boolean {
   return hasFunctions && user?.name !== "MemberExpression";
 }
 
-function positionsIn({ code, map }: Bundle, insertions: readonly Insertion[]): Pick<Probes, "placeAt" | "plainColumn"> {
+function positionsIn({ code, map }: Bundle, insertions: readonly Insertion[]): Omit<Probes, keyof Sites> {
   const lineStarts = [0, ...Array.from(code.matchAll(/\n/g), ({ index }) => index + 1)];
   const findPlace = createPlaceFinder(map);
   const places = new Map<number, string | null>();
   const insertionsByLine = groupBy(insertions, ({ at }) => lineStarts.findLastIndex((start) => start <= at) + 1);
   return {
+    textOf: ({ from, to }) => code.slice(from, to),
     placeAt(offset) {
       if (!places.has(offset)) {
         const line = lineStarts.findLastIndex((start) => start <= offset);

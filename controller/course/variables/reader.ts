@@ -105,6 +105,20 @@ export class Reader {
     return { kind: brand, name, size: size + fields.size, parts: [...own, ...parts] };
   }
 
+  /** One field of a value, which may be private. `undefined` if there is none, or only a getter. */
+  fieldOf(value: unknown, name: string): unknown {
+    if (!isObject(value)) return undefined;
+    const object = this.unwrapped(value);
+    const field = fieldOf(object, name) ?? attempt(() => this.#privateFields.get(object)?.[`#${name}`]?.());
+    return Accessor.is(field) ? undefined : field;
+  }
+
+  /** All items of a value; `undefined` if it is no array. */
+  itemsOf(value: unknown): readonly unknown[] | undefined {
+    const list = isObject(value) ? this.unwrapped(value) : null;
+    return Array.isArray(list) ? Array.from({ length: list.length }, (_, at) => fieldOf(list, at)) : undefined;
+  }
+
   #record(object: object, name: string): Shape {
     const keys = Object.keys(object).filter((key) => key !== lineField);
     // The message of an error is not enumerable.

@@ -33,6 +33,8 @@ export type Sites = {
 
 /** What a script with probes needs beside its code. */
 export type Probes = Sites & {
+  /** The text of a site. */
+  textOf(span: Span): string;
   /** The learner's line at an offset of a site, such as `raft.ts:12`. */
   placeAt(offset: number): string | null;
   /** The column that a position had before the probes were inserted. Lines and columns count from 1. */

@@ -89,6 +89,31 @@ export class Watcher {
     return { variables, ran, ranPartly: this.#untakenIn(ran, activity), ...(lines && { lines }) };
   }
 
+  /**
+   * In place of `endTurn`, which copies all: the present values of a few variables of the node that has run, or else of such
+   * fields of its objects. A name that several objects have is left out. `null` if no code has run since `beginTurn`.
+   */
+  valuesOf(names: readonly string[]): ReadonlyMap<string, unknown> | null {
+    const instance = this.#activity?.first?.scope.instance;
+    if (instance?.first == null) return null;
+    const variables = instance.first.scope.chain.flatMap(variablesOf).filter(({ isParameter }) => !isParameter);
+    const kept = variables.filter(({ isCaptured }) => isCaptured).map(({ value }) => value);
+    const owners = [...new Set([...kept, ...instance.made])];
+    const values = names.flatMap((name) => {
+      const variable = variables.find(({ key }) => key === name);
+      if (variable !== undefined) return [[name, variable.value] as const];
+      const fields = owners.map((owner) => this.reader.fieldOf(owner, name)).filter((field) => field !== undefined);
+      return fields.length === 1 ? [[name, fields[0]] as const] : [];
+    });
+    return new Map(values);
+  }
+
+  /** The line of the last statement with such a text that has run since `beginTurn`. */
+  lastLineThatMatches(text: RegExp): string | null {
+    const site = [...(this.#activity?.statements ?? [])].findLast((each) => text.test(this.#probes.textOf(each)));
+    return site === undefined ? null : this.#probes.placeAt(site.from);
+  }
+
   /** Those of the lines that have branches, of which none has run, as in `if (isNew) save();`. */
   #untakenIn(lines: readonly string[], { statements }: Activity): readonly string[] {
     const branches = this.#probes.statements.filter(({ isBranch }) => isBranch);

@@ -94,6 +94,11 @@ export class ClusterView {
     return this.#votes.get(`${node} ${this.of(node).term}`);
   }
 
+  /** Those of the nodes that have voted for a candidate in its current term. */
+  votersOf(candidate: string, nodes: readonly string[]): readonly string[] {
+    return nodes.filter((node) => this.#votes.get(`${node} ${this.of(candidate).term}`) === candidate);
+  }
+
   /** The node that leads the highest term among these nodes. */
   leaderOf(nodes: readonly string[]): string | undefined {
     const term = Math.max(...nodes.map((node) => this.of(node).term));

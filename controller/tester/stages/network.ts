@@ -50,9 +50,14 @@ export class StageNetwork {
     return this.#holding.late.size + this.#oneWay.mute.size + this.#oneWay.deaf.size > 0;
   }
 
+  /** All nodes, running or not. */
+  get nodes(): readonly string[] {
+    return this.#bench.boards.map(({ name }) => name);
+  }
+
   /** The running nodes of the group that has a majority of all; empty if none has. */
   majority(): readonly string[] {
-    const nodes = this.#bench.boards.map(({ name }) => name);
+    const { nodes } = this;
     const alive = nodes.filter((node) => this.#world.isAlive(node));
     const groups = alive.map((node) => alive.filter((other) => this.#groups.get(other) === this.#groups.get(node)));
     return groups.find((group) => 2 * group.length > nodes.length) ?? [];

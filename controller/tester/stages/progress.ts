@@ -37,6 +37,8 @@ export class Stall extends Error {
   }
 }
 
+/** A node may lead without a report, so this claims no more than the reports show. */
+const noLeader = "none of them reported that it leads";
 /** Progress is due within this many election timeouts, and at least this time. Split votes can cost several. */
 const patience = { timeouts: 40, usMin: 20_000_000 };
 /** How many election timeouts the stage waits for progress that a fault may prevent. */
@@ -77,9 +79,23 @@ export function* elect(scene: StageContext): Waiting<string | undefined> {
   view.quietSinceUs = null;
   if (isElected || network.isDisturbed) return view.leaderOf(nodes);
   const deposed = nodes.filter((node) => view.of(node).isDeposed);
-  if (deposed.length === 0) throw stall(scene, "a leader is elected", "none of them became leader", rules.elect);
-  const what = `none of them became leader. ${listed(deposed)} stepped down as leader, and started no election after that`;
+  if (deposed.length === 0) throw failedElection(scene, nodes);
+  const what = `${noLeader}. ${listed(deposed)} stepped down as leader, and reported no election after that`;
   throw stall(scene, "a leader is elected", what, rules.timer, { stuck: deposed });
+}
+
+/** A follower that waits for a candidate is healthy, so it counts as stuck only if there is none. */
+function failedElection(scene: StageContext, nodes: readonly string[]): Stall {
+  const { view } = scene;
+  const candidates = nodes.filter((node) => view.of(node).role === "candidate");
+  const all = scene.network.nodes;
+  const winner = candidates.find((node) => 2 * view.votersOf(node, all).length > all.length);
+  if (winner === undefined)
+    return stall(scene, "a leader is elected", noLeader, rules.elect, {
+      stuck: candidates.length > 0 ? candidates : nodes,
+    });
+  const what = `${noLeader}, although a majority voted for ${winner}`;
+  return stall(scene, "a leader is elected", what, rules.win, { stuck: [winner] });
 }
 
 /** Waits for a leader, while `distract` keeps sending what must not restart an election timer. @throws {Stall} */
@@ -95,7 +111,7 @@ export function* electDespite(scene: StageContext, distraction: string, distract
   }
   view.quietSinceUs = null;
   if (view.leaderOf(nodes) !== undefined) return;
-  const what = `none of them became leader while ${distraction} kept arriving`;
+  const what = `${noLeader} while ${distraction} kept arriving`;
   throw stall(scene, "a leader is elected", what, rules.keepTimer);
 }
 
@@ -110,7 +126,7 @@ export function* calm(scene: StageContext): Waiting {
     if (world.nowUs >= enoughUs) return;
     // Of two nodes, one follows each new leader at once, however soon that is deposed.
     if (world.nowUs >= dueUs && (calmUs === null || calmUs > dueUs)) {
-      const what = `they never followed one leader for ${seconds(calmTimeouts * view.timeoutUs)}`;
+      const what = `they never reported following one leader for ${seconds(calmTimeouts * view.timeoutUs)}`;
       // A leader of an old term is the one that does not follow.
       const nodes = network.majority();
       const term = Math.max(...nodes.map((node) => view.of(node).term));
@@ -168,7 +184,7 @@ export function* agree(scene: StageContext): Waiting {
     const indexes = nodes.map((node) => `${view.of(node).commitIndex} on ${node}`);
     const lack =
       view.service === null
-        ? "did not report an acknowledged write as committed. The commit index is"
+        ? "did not report an acknowledged write as committed. The reported commit index is"
         : "did not apply an acknowledged write. The last applied entry is";
     const what = `${listed(behind())} ${lack} ${listed(indexes)}`;
     throw stall(scene, "all nodes catch up", what, rules.replicate, {
@@ -214,6 +230,6 @@ export function stall(
     });
   }
   const states = listed(nodes.map((node) => view.textOf(node)));
-  const problem = `${listed(nodes)} could reach each other for ${time}, but ${what}. Now ${states}.`;
+  const problem = `${listed(nodes)} could reach each other for ${time}, but ${what}. By their reports, ${states}.`;
   return new Stall({ ...common, property, nodes, stuck: stuck ?? nodes, problem, rule });
 }

@@ -93,7 +93,7 @@ test("a commit on two of five nodes is found, although the other copies follow w
     return { ...handlers, appended };
   };
   const failure = tryCase(program, { stage: "split", seed: 1, nodeCount: 5, schedule: "cut:AB,write:A" });
-  expect(failure?.problem).toMatch(/which only n\d and n\d of 5 nodes had stored by then/);
+  expect(failure?.problem).toMatch(/which only n\d and n\d of 5 nodes had reported storing by then/);
 });
 
 test("a deposed leader may commit an entry after its successor, with another majority", () => {

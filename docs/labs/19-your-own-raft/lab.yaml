@@ -13,7 +13,7 @@ question:
     In this lab you write Raft, one small step at a time. First, look at someone else's, on the nodes n0, n1 and n2.
 
     It has a single mistake. A follower that receives entries from index 5 on first deletes its own from index 5 on, and then appends
-    the new ones. A correct Raft deletes entries only if they conflict with the new ones.
+    the new ones. A correct Raft deletes entries only from the first one that conflicts with a new one.
 
     There is one leader, and no node crashes. Can a follower lose a committed entry?
   choices:
@@ -33,14 +33,14 @@ checks:
     hints:
       - Which event makes a follower act when no message arrives? And which events must put that off?
       - "Follow one election: the timer ends, the term rises, the node votes for itself, asks the others, and counts their answers. Watch each step under Variables in the browser, or print it to standard error. Which one is missing?"
-      - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. After that, act only on messages of the current term."
+      - "Begin each handler in the same way: if the message has a higher term, take it over, forget the vote, and become a follower. If it has a lower term, refuse a request with your own term, and ignore a result."
   - check: raft-replicate
     name: replicate
     promise: logs match and clients get right answers, also if messages are lost, late or repeated
     stage: { page: 2-replicate.md, answer: steps/replicate }
     hints:
       - "Follow one request: the leader appends it, followers append it, their results arrive, the leader commits and answers, followers commit. Where does it stop?"
-      - For each of your messages, what happens if it arrives a second time, a second later? Handling it again must change nothing.
+      - For each of your messages, what happens if it arrives a second time, a second later? Handling it again must change no log, and count no vote or copy twice.
       - "Let a result carry the index up to which the logs match: `prevLogIndex` plus the number of entries. The leader keeps the highest for each follower, and commits the highest index that a majority has reached."
   - check: raft-split
     name: split
@@ -76,6 +76,12 @@ checks:
       - Compare your code with Figure 2, one sentence at a time. For each shortcut that the figure does not have, ask what a late message or a new leader does to it.
 
 mistakes:
+  unreported-change:
+    when: but does not report that
+    hint: The checks and the diagram know a node only from its reports. Change the role, the term, the vote, the log and the commit index only with `become`, `voteFor`, `writeLog` and `commit`, which send them.
+  ignores-its-majority:
+    when: although a majority voted for
+    hint: Follow one vote. Does the reply say that it is granted? Does the candidate count it, and its own? And does it report its new role, as `become` does?
   misuses-its-lock:
     when: 'deadlock: |holds a lock during a call|DATA RACE|data race'
     hint: Take the lock once, where a handler or a goroutine begins, and let helpers assume that it is held. Release it before a call, a sleep or a channel, and check role and term again afterwards.
@@ -84,16 +90,16 @@ mistakes:
     hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
   restarts-its-timer:
     when: '"a leader is elected".* kept arriving'
-    hint: These messages do not show that there is a leader, yet they put off the election. Find each line that restarts the election timer. Does it also run for a message that the node refuses?
+    hint: These messages do not show that there is a leader, yet they put off the election. Find each line that restarts the election timer. Does it also run for a refused vote, a message of an older term, or a client's request?
   no-timer-after-leading:
     when: '"a leader is elected".* stepped down as leader'
     hint: A leader has no election timer. Which line starts it again when a result or a refused candidate deposes the leader? No heartbeat may follow.
   fixed-timeout:
-    when: '"a leader is elected"(?!.* follower).* candidate'
+    when: '"a leader is elected"(?!.* (follower|majority voted)).* candidate'
     hint: The terms rise, and each node is a candidate in each. If all timers end together, each node votes for itself. Draw a new random timeout for each election.
   keeps-its-vote:
-    when: '"a leader is elected".* candidate'
-    hint: The terms rise, and no candidate gets a majority. Why do the voters refuse? A vote binds a node only for one term, so it must be free again in the next.
+    when: '"a leader is elected"(?!.* majority voted).* candidate'
+    hint: No candidate has the reported votes of a majority. Is each vote reported? If so, why do the voters refuse? A vote binds a node only for one term, so it must be free again in the next.
   does-not-yield:
     when: A candidate does not yield
     hint: Two nodes campaigned in the same term, so the winner's AppendEntries has no higher term. What does your handler do with the role if the terms are equal?
@@ -117,7 +123,7 @@ mistakes:
     hint: The candidate counted a vote that it did not get in this term. Is it left from its last election? A majority is more than half of all nodes, and each vote must be reported.
   obeys-an-old-leader:
     when: '(cut off|no other node|are lost)[^]*"a committed entry is never removed"|"terms never fall"|"leader append-only"|"a node is in the latest term'
-    hint: Compare the terms before anything else. A higher term makes any node a follower of that term. A message with a lower term is from a deposed leader, and changes nothing. No other message that you refuse may change the log either.
+    hint: Compare the terms before anything else. A higher term makes any node a follower of that term. A request with a lower term is outdated, so refuse it and change nothing. No other message that you refuse may change the log either.
   cuts-on-late-append:
     when: '"a committed entry is never removed"|"a follower keeps the entries'
     hint: A late or repeated message has fewer entries than the follower. Remove entries only from one that has the same index as a new one, and another term.
@@ -153,7 +159,7 @@ mistakes:
     when: '"linearizable"'
     hint: A leader cannot know that it still leads, and a new one may not have applied everything yet. Let reads go through the log, as writes do.
   votes-for-longer-log:
-    when: 'own log ends with entry \d+ of term (\d+) .* ends with entry \d+ of term (?!\1 )'
+    when: 'own reported log ends with entry \d+ of term (\d+) .* ends with entry \d+ of term (?!\1 )'
     hint: The candidate's log ends in an older term, so it is less up to date, however long it is. Only with equal terms does the length decide.
   votes-for-any-log:
     when: '"votes are for logs that are up to date"|"leader completeness"'

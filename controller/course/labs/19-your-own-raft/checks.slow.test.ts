@@ -21,7 +21,7 @@ test.each(["elect", "replicate", "figure-8"] as const)(
   async (stage) => {
     const text = await textOf("no-timer-after-leading", `raft-${stage}`);
     expect(text.split("\n")[0]).toBe(`✗ ${stage}: nodes make progress while a majority can reach each other`);
-    expect(text).toMatch(/stepped down as leader, and started no election.*start its\s+election timer/s);
+    expect(text).toMatch(/stepped down as leader, and reported no election.*start its\s+election timer/s);
   },
 );
 

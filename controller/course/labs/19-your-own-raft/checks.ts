@@ -19,16 +19,19 @@ import {
 } from "../../../tester/stages/in-process.ts";
 import type { Check, Failure, Outcome } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { ifTraced, linesOf } from "../../scenes/tracing.ts";
+import { ifTraced, linesOf, loadProbed } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 import { blameCallerOf } from "../../script/places.ts";
 import { raftRecording, raftRules } from "./raft-rules.ts";
+import { withUnreportedChange } from "./unreported-change.ts";
 
 /** With its margin, the picture fits into a narrow terminal. */
 const pictureColumns = 64;
 /** Every stage demands this besides its own promise. */
 const progressPromise = "nodes make progress while a majority can reach each other";
+/** No missing report explains these: an error of the program, and the clients' history. */
+const selfEvident = ["program", "linearizable"];
 
 /** Creates the check of a stage. */
 export function stageCheck(stage: StageName): Check {
@@ -44,6 +47,8 @@ export function stageCheck(stage: StageName): Check {
     repeat: (learner, again) => failureOf(learner, again as StageCase),
     runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
     adviseOn: withNullCommandHint,
+    explain: (learner, failure) =>
+      mayLackReport(failure) ? withUnreportedChange(failure, loadProbed(learner.bundle), programOf) : failure,
     trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
     playing: {
       usual: { ids: ["n0", "n1", "n2"] },
@@ -76,6 +81,11 @@ export function withNullCommandHint(problem: string, error = problem): string {
   return `${problem}\n\n${hint}`;
 }
 
+/** A missing handler counts, since it hides what the steps before it lack. */
+function mayLackReport({ facts: { property, isMissingHandler } = {} }: Failure): boolean {
+  return isMissingHandler === true || (property !== undefined && !selfEvident.includes(property));
+}
+
 function shownFailure({ stageCase, property, problem, rule, story, result, violation }: StageFailure): Failure {
   const { nodeCount, schedule, seed } = stageCase;
   const raft = { result, violation, bench: meshBench(result.nodes) };
@@ -102,7 +112,9 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
 
 function record(learner: Learner, failure: StageFailure): Failure["recording"] {
   const witness = ifTraced(learner, () => raftRecording(failure, linesOf(learner)));
-  if (witness !== undefined) runInProcess({ ...stageSettings(failure.stageCase, false), witness }, programOf(learner));
+  if (witness === undefined) return undefined;
+  witness.violation = learner.journal.history?.violation ?? witness.violation;
+  runInProcess({ ...stageSettings(failure.stageCase, false), witness }, programOf(learner));
   return witness;
 }
 

@@ -94,7 +94,7 @@ export const completionSteps: Record<string, StepCheck> = {
     outgrowLog(run, run.ids);
     if (run.stateOf("n0").snapshotIndex === 0)
       return missing(`the leader reports no snapshot of over ${entriesAfterSnapshotMax} entries`);
-    if (run.stateOf("n1").snapshotIndex === 0) return flawed("a follower takes no snapshot");
+    if (run.stateOf("n1").snapshotIndex === 0) return flawed("a follower reports no snapshot");
     run.commit("n0", y);
     return run.hasSameLog("n1", "n0") && run.has("n1", y)
       ? null

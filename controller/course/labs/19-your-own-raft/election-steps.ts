@@ -1,6 +1,9 @@
 /** Lab 19: the checks of the instructions of the stage `elect`. */
 
+import type { Message } from "../../../../device/node/index.ts";
+import type { Learner } from "../../script/learner.ts";
 import { flawed, missing, type StepCheck } from "../../steps/finding.ts";
+import { haveSameBodies } from "../../steps/short-run.ts";
 import { RaftRun } from "./raft-run.ts";
 
 /** A leader must stay for this many election timeouts. */
@@ -11,12 +14,13 @@ export const electionSteps: Record<string, StepCheck> = {
   "raft-campaign"(learner) {
     const run = new RaftRun(learner);
     const requests = run.tryCampaign("n0");
-    if (requests === null) return missing("a node does not become a candidate when its timer ends");
+    if (requests === null) return missing("a node does not report that it is a candidate when its timer ends");
     const { term, vote } = run.stateOf("n0");
-    if (vote?.for !== "n0" || vote.term !== term) return flawed("a candidate does not vote for itself");
+    if (vote?.for !== "n0" || vote.term !== term) return flawed("a candidate does not report a vote for itself");
     const asksAll = ["n1", "n2"].every((id) => requests.some(({ dest }) => dest === id));
     if (!asksAll) return flawed("a candidate does not ask all other nodes for their votes");
-    if (run.tryCampaign("n0") === null) return flawed("a candidate that gets no votes does not try again");
+    if (run.tryCampaign("n0") === null)
+      return flawed("a candidate that gets no votes does not report another election");
     const idle = new RaftRun(learner, 5);
     for (const id of idle.ids) idle.fire(id);
     const timeoutsMs = new Set(idle.ids.map((id) => idle.nowMsOf(id)));
@@ -27,13 +31,19 @@ export const electionSteps: Record<string, StepCheck> = {
     const run = new RaftRun(learner);
     const [ofFirst, ofSecond] = [run.campaign("n0"), run.campaign("n2", ["n1", "n2"])];
     const replies = run.deliver(ofFirst, "n1");
-    if (run.stateOf("n1").vote?.for !== "n0") return missing("a node does not vote for the first candidate that asks");
-    if (run.stateOf("n1").term !== run.stateOf("n0").term) return flawed("a voter does not join the candidate's term");
+    if (run.stateOf("n1").vote?.for !== "n0")
+      return missing("a node does not report a vote for the first candidate that asks");
+    if (run.stateOf("n1").term !== run.stateOf("n0").term)
+      return flawed("a voter does not report the candidate's term");
     if (!replies.some(({ dest }) => dest === "n0")) return flawed("a voter does not reply to the candidate");
     run.deliver(ofSecond, "n1");
     if (run.stateOf("n1").vote?.for !== "n0") return flawed("a node votes for two candidates in one term");
+    if (haveSameBodies(replies, refusalOf(learner)))
+      return flawed("a voter's reply is the same whether it grants its vote or refuses it");
     run.deliver(run.campaign("n2", ["n1", "n2"]), "n1");
-    return run.stateOf("n1").vote?.for === "n2" ? null : flawed("a node that has voted does not vote in a later term");
+    return run.stateOf("n1").vote?.for === "n2"
+      ? null
+      : flawed("a node that has voted reports no vote in a later term");
   },
 
   "raft-count-votes"(learner) {
@@ -47,7 +57,9 @@ export const electionSteps: Record<string, StepCheck> = {
     run.deliver(run.deliver(laterRequests, "n2"), "n0");
     if (run.leads("n0")) return flawed("a candidate still counts a vote from its earlier election");
     run.deliver(run.deliver(laterRequests, "n3"), "n0");
-    return run.leads("n0") ? null : missing("a candidate does not become leader with 3 of 5 votes, its own included");
+    return run.leads("n0")
+      ? null
+      : missing("a candidate with 3 of 5 votes, its own included, does not report that it leads");
   },
 
   "raft-heartbeats"(learner) {
@@ -64,8 +76,18 @@ export const electionSteps: Record<string, StepCheck> = {
     const heartbeats = run.fire("n0");
     if (run.stateOf("n0").role === "candidate") return flawed("a leader starts an election in place of a heartbeat");
     run.exchange(heartbeats, ["n0", "n2"]);
-    if (run.leads("n0")) return missing("an old leader still leads after a heartbeat to a node of a newer term");
-    if (run.stateOf("n0").term !== run.stateOf("n1").term) return flawed("an old leader does not join the newer term");
+    if (run.leads("n0"))
+      return missing("an old leader does not report stepping down after a heartbeat to a node of a newer term");
+    if (run.stateOf("n0").term !== run.stateOf("n1").term)
+      return flawed("an old leader does not report the newer term");
     return run.fire("n0").length > 0 ? null : flawed("a leader that has stepped down has no election timer");
   },
 };
+
+/** What n1 replies to the first request of n0 if it has already voted for n2. */
+function refusalOf(learner: Learner): readonly Message[] {
+  const run = new RaftRun(learner);
+  const requests = run.campaign("n0");
+  run.deliver(run.campaign("n2", ["n1", "n2"]), "n1");
+  return run.deliver(requests, "n1");
+}

@@ -21,7 +21,7 @@ export const faultSteps: Record<string, StepCheck> = {
     run.elect("n1", majority);
     run.exchange(late, ["n0", "n2"]);
     if (run.has("n2", x)) return missing("a node stores an entry from a leader of an older term");
-    return run.leads("n0") ? flawed("the reply to an old leader does not make it step down") : null;
+    return run.leads("n0") ? flawed("the reply to an old leader does not make it report stepping down") : null;
   },
 
   "raft-replace-conflicts"(learner) {
@@ -30,8 +30,9 @@ export const faultSteps: Record<string, StepCheck> = {
     replaceLeader(run, y);
     run.elect("n2", ["n0", "n2"]);
     run.call("n2", run.requestOf(write(z)), ["n0", "n2"]);
-    if (run.has("n0", x)) return missing("a follower keeps an entry that conflicts with the new leader's");
-    return run.hasSameLog("n0", "n2") ? null : flawed("a former leader does not get the new leader's log");
+    if (run.has("n0", x))
+      return missing("a follower's reported log keeps an entry that conflicts with the new leader's");
+    return run.hasSameLog("n0", "n2") ? null : flawed("a former leader does not report the new leader's log");
   },
 
   "raft-terms-before-lengths"(learner) {
@@ -70,9 +71,17 @@ export const faultSteps: Record<string, StepCheck> = {
       return requests;
     };
     const ofClient = (run: RaftRun) => [{ ...run.requestOf(write(x)), dest: "n2" }];
+    const ofNewLeader = (run: RaftRun) => {
+      run.elect("n0");
+      run.commit("n0", x, ["n0", "n1"]);
+      return run.win("n1", majority);
+    };
     if (movesTimer(learner, ofOldLeader)) return missing("a message of an old leader restarts the election timer");
     if (movesTimer(learner, ofRival)) return missing("a refused request for a vote restarts the election timer");
-    return movesTimer(learner, ofClient) ? missing("a client's request restarts the election timer") : null;
+    if (movesTimer(learner, ofClient)) return missing("a client's request restarts the election timer");
+    return movesTimer(learner, ofNewLeader)
+      ? null
+      : flawed("a message of the current leader does not restart the election timer if the logs do not match");
   },
 
   "raft-save"(learner) {

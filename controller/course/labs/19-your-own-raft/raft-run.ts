@@ -6,31 +6,12 @@
  */
 
 import type { Body, Message } from "../../../../device/node/index.ts";
-import {
-  committedBy,
-  isReport,
-  MalformedReport,
-  type RaftReport,
-  type RaftRole,
-  type ReportedEntry,
-  ReportReader,
-} from "../../../../device/node/raft-reports.ts";
+import { isReport, MalformedReport, ReportReader } from "../../../../device/node/raft-reports.ts";
 import type { Learner } from "../../script/learner.ts";
 import { Unreached } from "../../steps/finding.ts";
 import { mentions, ShortRun } from "../../steps/short-run.ts";
 import { programOf } from "./checks.ts";
-
-/** What a node has reported since its last start. */
-export type Reported = {
-  readonly role: RaftRole | null;
-  readonly term: number;
-  /** Its latest vote, which may be of an earlier term. */
-  readonly vote: { readonly term: number; readonly for: string } | null;
-  /** Includes the entries that a snapshot covers. */
-  readonly log: readonly ReportedEntry[];
-  readonly commitIndex: number;
-  readonly snapshotIndex: number;
-};
+import { type Reported, unreported, withReport } from "./reported-state.ts";
 
 /** A client's request. Two with the same `src` and `msg_id` are copies. */
 export type ClientRequest = Pick<Message, "src" | "body">;
@@ -38,7 +19,6 @@ export type ClientRequest = Pick<Message, "src" | "body">;
 /** Values for clients to write. No index, term or time of a short run has these digits. */
 export const [x, y, z] = [7_654_301, 7_654_302, 7_654_303];
 
-const unreported: Reported = { role: null, term: 0, vote: null, log: [], commitIndex: 0, snapshotIndex: 0 };
 /** Voters may refuse a candidate until their own timers have ended. They get their turn after this many timeouts. */
 const patientTimeouts = 2;
 const timeoutsMax = 6;
@@ -110,7 +90,7 @@ export class RaftRun extends ShortRun {
   /** @throws {Unreached} if the node does not become a candidate */
   campaign(id: string, among = this.ids): readonly Message[] {
     const requests = this.tryCampaign(id, among);
-    if (requests === null) throw new Unreached("a node does not become a candidate when its timer ends");
+    if (requests === null) throw new Unreached("a node does not report that it is a candidate when its timer ends");
     return requests;
   }
 
@@ -121,7 +101,7 @@ export class RaftRun extends ShortRun {
    */
   win(id: string, among = this.ids): readonly Message[] {
     const left = this.#tryToWin(id, among);
-    if (left === null) throw new Unreached("a candidate that a majority should vote for does not become leader");
+    if (left === null) throw new Unreached("a candidate that a majority should vote for does not report that it leads");
     return left;
   }
 
@@ -162,7 +142,7 @@ export class RaftRun extends ShortRun {
   /** Gives a leader a write, and returns the messages that should carry it: its next heartbeats if it sends none at once. */
   append(leader: string, value: number): readonly Message[] {
     const sent = this.submit(leader, this.requestOf(write(value)));
-    if (!this.has(leader, value)) throw new Unreached("the leader does not append a client's write to its log");
+    if (!this.has(leader, value)) throw new Unreached("the leader does not report a client's write in its log");
     return mentions(sent, value) ? sent : [...sent, ...this.fire(leader)];
   }
 
@@ -227,24 +207,4 @@ export function write(value: number): Body {
 /** The body of a request to swap the value of that key. */
 export function cas(from: number, to: number): Body {
   return { type: "cas", key: 1, from, to };
-}
-
-function withReport(state: Reported, report: RaftReport): Reported {
-  const commitIndex = Math.max(state.commitIndex, committedBy(report));
-  switch (report.type) {
-    case "raft_role":
-      return { ...state, role: report.role, term: report.term };
-    case "raft_vote":
-      return { ...state, vote: report };
-    case "raft_log": {
-      const log = [...state.log.slice(0, report.from - 1), ...report.entries];
-      return { ...state, log, commitIndex, snapshotIndex: report.snapshot?.index ?? state.snapshotIndex };
-    }
-    case "raft_commit":
-    case "raft_apply":
-    case "raft_service":
-      return { ...state, commitIndex };
-    default:
-      return report satisfies never;
-  }
 }

@@ -56,11 +56,41 @@ test("given a failure, then it is put down to a step only if the model fails ali
   expect(guide.unwrittenNote).toBe("Step 2 does not hold yet: ");
 });
 
-test("given an edit that breaks an earlier stage or the syntax for a while, then the instruction and its hint stay", () => {
+test("given an edit that breaks an earlier step, then the panel returns to it, and comes back after the repair", () => {
+  const { guide, fail, type } = openLab();
+  fail("raft-replicate", "raft-store-entries");
+  type("raft-elect", "raft-vote");
+  expect(guide.instruction.tick).toBe("raft-vote");
+  type("raft-replicate", "raft-store-entries");
+  expect(guide.instruction.tick).toBe("raft-store-entries");
+});
+
+test("given a learner who has turned ahead, then the panel returns only to a step that held before", () => {
+  const { guide, fail, type } = openLab();
+  fail("raft-elect", "raft-count-votes");
+  guide.choose(4);
+  type("raft-elect", "raft-count-votes");
+  expect(guide.at.value).toBe(4);
+  type("raft-elect", "raft-vote");
+  expect(guide.instruction.tick).toBe("raft-vote");
+});
+
+test("given the model's code that is being copied, then the panel returns only once it is closed", () => {
+  const { guide, fail, type } = openLab();
+  fail("raft-replicate", "raft-store-entries");
+  guide.toggle("code");
+  type("raft-elect", "raft-vote");
+  expect([guide.instruction.tick, guide.panel.value]).toEqual(["raft-store-entries", "code"]);
+  guide.toggle("code");
+  type("raft-elect", "raft-vote");
+  expect(guide.instruction.tick).toBe("raft-vote");
+});
+
+test("given an edit that throws or breaks the syntax for a while, then the instruction and its hint stay", () => {
   const { work, guide, show, fail, type } = openLab();
   fail("raft-replicate", "raft-store-entries");
   guide.showNextHint();
-  type("raft-elect", "raft-step-down");
+  type("raft-elect", "raft-step-down", "ReferenceError", {}, { hasThrown: true });
   expect([guide.at.value, guide.earlierFailing]).toEqual([7, 4]);
   work.source = lab.answer;
   show({ problem: "Unexpected token.", place: null });

@@ -27,9 +27,9 @@ export function useGuide(attempt: Attempt): Guide {
 }
 
 /**
- * Shows the first instruction that does not hold. Half-written code often breaks an earlier one for a while, so
- * typing only leads on, and never back. Other code, pasted or restored, leads anywhere. Code that does not run, and a
- * result that arrives after the learner has turned the page, lead nowhere.
+ * Shows the first instruction that does not hold, and returns to one that holds no longer. Half-written code breaks
+ * earlier ones only for a while, so it never leads back. Code that does not run, and a result that arrives after the
+ * learner has turned the page, lead nowhere.
  */
 export class Guide {
   readonly work: Work;
@@ -139,14 +139,17 @@ export class Guide {
     if (place === ticks.current) this.#isBrowsing = false;
   }
 
-  #placeAfter(before: Ticks | null, { current, holding }: Ticks): number {
+  #placeAfter(before: Ticks | null, { current, holding, failure }: Ticks): number {
     const at = this.at.value;
     if (this.#pagedAt !== null) return at;
     if (before === null || this.#checked.isOther) return current;
     const isNewlyTicked = holding[at] && !before.holding[at];
+    const isHalfWritten = this.panel.value === "code" || failure?.facts?.hasThrown === true;
+    if (!this.#isBrowsing) return isHalfWritten && !isNewlyTicked ? Math.max(current, at) : current;
+    const broken = holding.findIndex((holds, place) => !holds && before.holding[place]);
+    if (!isHalfWritten && broken !== -1 && broken < at) return broken;
     // A learner who has left an instruction open is not sent back to it.
-    if (this.#isBrowsing) return isNewlyTicked ? Math.max(current, holding.indexOf(false, at), at) : at;
-    return isNewlyTicked ? current : Math.max(current, at);
+    return isNewlyTicked ? Math.max(current, holding.indexOf(false, at), at) : at;
   }
 
   #move(place: number, { results }: Grade): void {
