@@ -259,7 +259,7 @@ export function createCommandLine(shell: Shell): CommandLine {
       "--bench <bench>",
       "for labs 19 and 23: run your program under network partitions on local, netns, rack or rack:FILE",
     )
-    .option("--seed <number>", "with --grade, the first seed of the larger test cases", seedOption, 1)
+    .option("--seed <number>", "with --grade, add a longer search, whose random cases this seed selects", seedOption)
     .option("--json", "print the result as JSON")
     .action((lab: string | undefined, command: readonly string[], options: LabOptions) => {
       const execute = (inner: Shell, args: readonly string[]) => createCommandLine(inner).execute(args);

@@ -21,8 +21,10 @@ export type Check = {
   repeat(learner: Learner, again: Json): Failure | null;
   /** Runs the case of a failure only once, for a debugger or for its diagnosis. Default: `repeat`. */
   readonly runAgain?: (learner: Learner, again: Json) => unknown;
-  /** Tries a larger random case. Absent if `search` covers everything. */
+  /** Tries a random case. Absent if `search` covers everything. */
   readonly trySeed?: (learner: Learner, seed: number) => Failure | null;
+  /** Which of those belong to the verdict. Default: `usualSeeds`. */
+  readonly seeds?: Seeds;
   /** Adds the lab's advice to the problem of a node that has stopped. */
   readonly adviseOn?: (problem: string) => string;
   /** Replaces the account of a failure if the code has misled the check. */
@@ -40,6 +42,14 @@ export type Check = {
     rulesOf(learner: Learner, play: Play): Rules;
   };
 };
+
+/**
+ * How many random cases a check has. `early` ones follow its search. `late` ones run when all checks of the lab have passed,
+ * so that they do not delay the failure of a later check. `text` follows their number in a summary.
+ */
+export type Seeds = { readonly early: number; readonly late: number; readonly text: string };
+
+export const usualSeeds: Seeds = { early: 0, late: 200, text: "random cases" };
 
 /** The result of a search. */
 export type Outcome = {

@@ -1,12 +1,12 @@
 import { expect, test } from "vitest";
 import { grade, trySeeds } from "./grade.ts";
 import { findLab } from "./lab-folders.ts";
-import { allChecks } from "./labs/checks.ts";
-import { findingOf, withRandomSteps } from "./scenes/long-case.ts";
+import { allChecks, type CheckName } from "./labs/checks.ts";
 import { bundleOfLab } from "./script/bundle.ts";
-import { loadLearner } from "./script/learner.ts";
 
 const map = '{"version":3,"sources":[],"names":[],"mappings":""}';
+
+const passed = (check: CheckName) => ({ check, isPassed: true, summary: "" });
 
 test("given a file that throws a string, then it is the learner's mistake, not a fault of Adrift", () => {
   expect(grade(allChecks, { code: 'throw "oops";', map }, ["lease-ends"], null)).toEqual({
@@ -35,14 +35,14 @@ test("given threads with more orders of steps than are tried, then the result do
   });
 });
 
-test("given code that fails only in a larger random case, then its mistake is reported as in a small one", () => {
+test("given code that fails only in a random case, then its mistake is reported as in a small one", () => {
   const code = `exports.leaseUntil = (startedAt, answeredAt, electionTimeout, drift) => {
     if (electionTimeout % 50 !== 0) return "soon";
     return startedAt + (electionTimeout * (1 - drift)) / (1 + drift);
   };`;
   const bundle = { code, map };
   expect(grade(allChecks, bundle, ["lease-ends"], null)).toMatchObject({ failure: null });
-  expect(trySeeds(allChecks, bundle, ["lease-ends"], 1, (seeds) => seeds < 10)).toMatchObject({
+  expect(trySeeds(allChecks, bundle, [passed("lease-ends")])).toMatchObject({
     failure: { problem: expect.stringContaining('`leaseUntil` returned "soon"') },
   });
 });
@@ -111,14 +111,7 @@ test("given a thread that never finishes in only one run, then both checks repor
   };`;
   const failed = { failure: { problem: expect.stringContaining("finishes") } };
   expect.soft(grade(allChecks, { code, map }, ["non-blocking"], null)).toMatchObject(failed);
-  expect(trySeeds(allChecks, { code, map }, ["all-orders"], 1, (seeds) => seeds < 1)).toMatchObject(failed);
-});
-
-test("given random steps that fail only once, then the failure is kept", () => {
-  const problems = ["Wrong."];
-  const play = () => findingOf(problems.pop() ?? null, []);
-  const { run } = withRandomSteps(1, () => [1, 2], play);
-  expect(run(loadLearner({ code: "", map }), 0)?.problem).toBe("Wrong.");
+  expect(trySeeds(allChecks, { code, map }, [passed("all-orders")])).toMatchObject(failed);
 });
 
 test.each(["crypto.randomUUID()", "crypto.getRandomValues(new Uint32Array(4)).join()"])(

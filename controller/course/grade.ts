@@ -1,7 +1,12 @@
-/** Runs the checks of a lab, up to the first that fails. */
+/**
+ * Runs the checks of a lab, up to the first that fails. A verdict is `grade`, and then round 0 of `trySeeds`. Neither depends
+ * on the time or the machine, so the page, the terminal and a teacher's grading agree.
+ */
 
 import type { Json } from "../../device/json.ts";
-import type { Check, Failure, Outcome } from "./check.ts";
+import { createRandom } from "../../device/random.ts";
+import { grouped } from "../base/words.ts";
+import { type Check, type Failure, type Outcome, usualSeeds } from "./check.ts";
 import { diagnose } from "./diagnosis/diagnose.ts";
 import { withSafetyNet } from "./diagnosis/safety-net.ts";
 import { beat } from "./judge/pulse.ts";
@@ -49,10 +54,7 @@ export function grade(
 }
 
 /** Loads code and runs it. Returns the learner's mistake if there is one. */
-function withLearner<Result extends Grade | SeedsResult>(
-  bundle: Bundle,
-  run: (learner: Learner) => Result,
-): Result | Mistake {
+function withLearner(bundle: Bundle, run: (learner: Learner) => Grade): Grade | Mistake {
   beat();
   const waiting = findWaiting(bundle);
   if (waiting !== null) return waiting;
@@ -80,40 +82,60 @@ function runChecks(
     const { failure, ...found }: Outcome =
       repeated !== null && check === earlier?.check
         ? { summary: repeated.found, failure: repeated }
-        : checkOf(checks, check).search(learner);
+        : search(checkOf(checks, check), learner);
     results.push({ check, isPassed: failure === null, ...found });
     if (failure !== null) return { results, failure: labFailureOf(checks, learner, check, failure) };
   }
   return { results, failure: null };
 }
 
+/** The cases of a check, and its early random ones. */
+function search(check: Check, learner: Learner): Outcome {
+  // The result must not depend on whether other checks have run in the same job.
+  learner.entropy = createRandom("crypto");
+  const outcome = check.search(learner);
+  const { early, text } = check.seeds ?? usualSeeds;
+  if (outcome.failure !== null || early === 0) return outcome;
+  const failure = firstFailingSeed(check, learner, 1, early);
+  const summary = failure?.found ?? `${outcome.summary}, and in ${grouped(early)} ${text}`;
+  return failure === null ? { ...outcome, summary } : { summary, failure };
+}
+
 function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failure: Failure): LabFailure {
   return { ...diagnose(checkOf(checks, check), learner, failure), check };
 }
 
-/** Random cases that were tried. */
-export type SeedsResult = { readonly seeds: number; readonly failure: LabFailure | null };
-
-/** Tries the larger random cases of all checks, while `shouldContinue` returns true. */
-export function trySeeds(
-  checks: Checks,
-  bundle: Bundle,
-  names: readonly CheckName[],
-  fromSeed: number,
-  shouldContinue: (seeds: number) => boolean,
-): SeedsResult | Mistake {
+/**
+ * Tries the late random cases of the checks that have `passed`, and adds them to their summaries.
+ *
+ * @param round 0 for the verdict. Each other round has as many cases, with other seeds.
+ */
+export function trySeeds(checks: Checks, bundle: Bundle, passed: readonly CheckResult[], round = 0): Grade | Mistake {
   return withLearner(bundle, (learner) => {
-    let seeds = 0;
-    while (shouldContinue(seeds)) {
-      for (const check of names) {
-        beat();
-        const failure = checkOf(checks, check).trySeed?.(learner, fromSeed + seeds) ?? null;
-        if (failure !== null) return { seeds: seeds + 1, failure: labFailureOf(checks, learner, check, failure) };
+    const results: CheckResult[] = [];
+    for (const result of passed) {
+      const { check: name } = result;
+      const check = checkOf(checks, name);
+      const { early, late, text } = check.seeds ?? usualSeeds;
+      const failure = firstFailingSeed(check, learner, 1 + early + round * late, late);
+      if (failure !== null) {
+        results.push({ check: name, isPassed: false, summary: failure.found });
+        return { results, failure: labFailureOf(checks, learner, name, failure) };
       }
-      seeds += 1;
+      const more = `, and in ${grouped(late)} ${early === 0 ? text : "more"}`;
+      results.push(check.trySeed === undefined ? result : { ...result, summary: result.summary + more });
     }
-    return { seeds, failure: null };
+    return { results, failure: null };
   });
+}
+
+function firstFailingSeed({ trySeed }: Check, learner: Learner, first: number, seeds: number): Failure | null {
+  for (let tried = 0; trySeed !== undefined && tried < seeds; tried += 1) {
+    beat();
+    const failure = trySeed(learner, first + tried);
+    if (failure !== null) return failure;
+  }
+  return null;
 }
 
 /** Throws if this judge lacks the check. */

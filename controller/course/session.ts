@@ -1,6 +1,6 @@
 /** One learner's lab: grades the code as it is now, and remembers what failed. */
 
-import type { CheckResult, EarlierFailure, Grade, LabFailure, SeedsResult } from "./grade.ts";
+import type { CheckResult, EarlierFailure, Grade, LabFailure } from "./grade.ts";
 import { type Hint, hintsFor } from "./hint.ts";
 import type { AnswerTo, Job } from "./judge/jobs.ts";
 import type { LabCheck, LabDescription } from "./lab.ts";
@@ -45,9 +45,9 @@ export type Follower = {
   readonly onEarlyFailure?: (grade: Grade) => void;
 };
 
-/** Grades a learner's program. Only a script in a judge is quick enough for `trySeeds`, and needs `interrupt`. */
+/** Grades a learner's program. Only a script in a judge needs `interrupt`. */
 export type Session = Pick<LabSession, "grade" | "hintsFor" | "answerQuestion"> &
-  Partial<Pick<LabSession, "trySeeds" | "interrupt">>;
+  Partial<Pick<LabSession, "interrupt">>;
 
 /** The result of a grading that was cancelled. */
 export const interrupted: Mistake = { problem: "The checks were interrupted.", place: null };
@@ -79,9 +79,16 @@ export class LabSession {
       await this.#withFindings(await this.#judge.ask({ kind: "grade", bundle: code, checks, earlier }), code);
     const isInStages = this.#lab.checks.some(({ stage }) => stage !== undefined);
     const isReordered = earlier !== null && follower.onEarlyFailure !== undefined;
-    const result = await (isInStages || isReordered
+    let result = await (isInStages || isReordered
       ? gradeStages(this.#lab, earlier, (check) => ask([check]), follower)
       : ask(this.#checks));
+    if ("results" in result && result.failure === null && !follower.isCancelled()) {
+      follower.onProgress("random runs");
+      const job = { kind: "seeds", bundle: code, passed: result.results, round: 0 } as const;
+      result = await this.#withFindings(await this.#judge.ask(job), code);
+    }
+    // A cancelled grading may lack its random runs, so it has not passed.
+    if (follower.isCancelled()) return interrupted;
     if ("results" in result) this.#desk.progress = progressAfter(result.failure);
     return result;
   }
@@ -89,16 +96,6 @@ export class LabSession {
   /** Ends a grading that its follower has cancelled, without waiting for the running check. */
   interrupt(): void {
     this.#judge.interrupt();
-  }
-
-  /** Tries larger random cases of code that has passed. */
-  async trySeeds(fromSeed: number, seedsMax: number, forMs: number): Promise<SeedsResult | Mistake> {
-    const code = await this.#desk.bundle();
-    if ("problem" in code) return code;
-    const job = { kind: "seeds", bundle: code, checks: this.#checks, fromSeed, seedsMax, forMs } as const;
-    const searched = await this.#judge.ask(job);
-    if ("seeds" in searched && searched.failure !== null) this.#desk.progress = progressAfter(searched.failure);
-    return await this.#withFindings(searched, code);
   }
 
   /** The hints for a failure. */
@@ -119,10 +116,7 @@ export class LabSession {
   }
 
   /** The verdict stands whatever happens to the step checks: if they hang or throw, the failure has no findings. */
-  async #withFindings<Found extends Grade | SeedsResult>(
-    found: Found | Mistake,
-    bundle: Bundle,
-  ): Promise<Found | Mistake> {
+  async #withFindings(found: Result, bundle: Bundle): Promise<Result> {
     if ("problem" in found || found.failure === null) return found;
     const { failure } = found;
     const first = this.#instructions.findIndex(({ check }) => check === failure.check);
@@ -179,10 +173,4 @@ export async function gradeStages(
 /** The failure of a result; `null` if the code has passed or does not run. */
 export function failureIn(result: Result | null): LabFailure | null {
   return result === null || "problem" in result ? null : result.failure;
-}
-
-/** The grade of code that has passed all checks, and then fails in a larger random case. */
-export function gradeAfterSeeds(lab: LabDescription, failure: LabFailure): Grade {
-  const results = lab.checks.map(({ check }) => ({ check, isPassed: check !== failure.check, summary: "" }));
-  return { results: results.slice(0, results.findIndex(({ isPassed }) => !isPassed) + 1), failure };
 }

@@ -3,7 +3,6 @@
 import { posix } from "node:path";
 import { readLabs } from "../course/lab-folders.ts";
 import { readProgram } from "../course/lab-programs.ts";
-import { haveLargerCases } from "../course/labs/checks.ts";
 import { isExperiment } from "../course/script/experiment-bundle.ts";
 import { readInstructions } from "../course/steps/read-instructions.ts";
 import type { TabLab } from "./labs/tab-lab.ts";
@@ -25,7 +24,6 @@ export function readTabLabs(): readonly TabLab[] {
       ),
       // Drop local re-exports: a tab cannot import files, and the question's run does not call them.
       example: textOf(lab.question.run.program).replace(/^export .* from "\..*\n/gm, ""),
-      hasLargerCases: haveLargerCases(lab.checks.map(({ check }) => check)),
       needsTerminal: isExperiment(lab.file),
     };
   });

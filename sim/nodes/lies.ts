@@ -20,8 +20,6 @@ export type LyingCase = {
   readonly messages: readonly (readonly Json[])[];
   /** A client's request to an honest node. */
   readonly request?: { readonly node: string; readonly body: Body };
-  /** Draws a travel time for each message from this seed. Default: messages arrive in the order of sending. */
-  readonly latencySeed?: number;
 };
 
 /** By honest node: the messages that the liar sends it. */
@@ -58,15 +56,14 @@ export function findLie(program: Program, lying: LyingCase, judge: (views: Hones
 /** Runs the case with this lie. Returns what the honest nodes show in the end. */
 export function viewsAfter(
   program: Program,
-  { ids, liar, request, latencySeed }: LyingCase,
+  { ids, liar, request }: LyingCase,
   lie: Lie,
   witness?: Witness,
 ): HonestViews {
   const world = new NodeWorld({
     ids,
     witness,
-    seed: latencySeed ?? 1,
-    ...(latencySeed !== undefined && { latencyUs: (random) => random.between(1_000, 2_000) << random.between(0, 7) }),
+    seed: 1,
     start: hostsWithLiar(program, liar, lie),
   });
   if (request !== undefined) world.carry({ src: "c1", dest: request.node, body: request.body });
@@ -74,12 +71,12 @@ export function viewsAfter(
   return new Map([...lie.keys()].map((id) => [id, world.peek(id, { type: "read" }) ?? {}]));
 }
 
-/** Runs `program` on the honest nodes. The liar sends its whole lie when it starts. */
+/** Runs `program` on the honest nodes. The liar sends its whole lie when it starts, and one more message for each request `lie`. */
 export function hostsWithLiar(program: Program, liar: string, lie: Lie): StartNode {
   const liarProgram: Program = (node) => {
     const { send, handlers } = link<Json>(node, () => undefined);
     for (const [id, messages] of lie) for (const message of messages) send(id, message);
-    return handlers;
+    return { ...handlers, lie: ({ to, message }) => send(to, message), read: () => ({}) };
   };
   return (start) => hostOf(start.id === liar ? liarProgram : program)(start);
 }

@@ -5,7 +5,6 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Option, program } from "commander";
 import { grade, trySeeds } from "../../controller/course/grade.ts";
-import { seedsMax } from "../../controller/course/grader/grader.ts";
 import { watchPulse } from "../../controller/course/judge/pulse.ts";
 import type { Lab } from "../../controller/course/lab.ts";
 import { findLab, readLabs } from "../../controller/course/lab-folders.ts";
@@ -24,7 +23,6 @@ import { needsRealRun } from "./diagnosis.ts";
 import { failedCase } from "./stages.ts";
 
 type Options = {
-  readonly seeds: number;
   readonly sample?: number;
   readonly sampleSeed: number;
   readonly only?: readonly string[];
@@ -34,10 +32,9 @@ type Options = {
 };
 type Outcome = "caught" | "caught only by a seed" | "survived";
 
-const { seeds, sample, sampleSeed, only, python, stage, runs } = program
+const { sample, sampleSeed, only, python, stage, runs } = program
   .name("npm run labs:mutation --")
   .argument("[labs...]", "the numbers of the labs; default: all")
-  .option("--seeds <count>", "the larger random cases for each change", wholeNumber, seedsMax)
   .option("--sample <count>", "the number of changes for each lab; default: all", wholeNumber)
   .option("--sample-seed <seed>", "selects the sample", wholeNumber, 1)
   .option("--only <names...>", "instead of a sample: the changes with these names")
@@ -97,7 +94,7 @@ function gradeOf(lab: Lab, { text }: Source): Outcome {
   const checks = lab.checks.map(({ check }) => check).filter((check) => !needsRealRun(check));
   const result = grade(allChecks, code, checks, null);
   if ("problem" in result || result.failure !== null) return "caught";
-  const searched = trySeeds(allChecks, code, checks, 1, (tried) => tried < seeds);
+  const searched = trySeeds(allChecks, code, result.results);
   return "problem" in searched || searched.failure !== null ? "caught only by a seed" : "survived";
 }
 

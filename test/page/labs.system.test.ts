@@ -86,7 +86,7 @@ describe.skipIf(lacksBrowser)("the labs in a browser", () => {
 
     await replaceCode(page, fileOfLab("answer/tell.ts"));
     await page.getByRole("heading", { name: "Passed" }).waitFor();
-    await page.getByText(/^It also holds in .* larger random cases/).waitFor();
+    await page.getByText(/^uniform: holds in .* random runs of 3 to 7 nodes with delays and deaths/).waitFor();
     await button(page, "a model answer").click();
     await page.getByRole("textbox", { name: "A model answer" }).waitFor();
 

@@ -2,6 +2,7 @@ import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
+import type { Graded } from "../../course/grader/grades.ts";
 import { answer, moodle, program, start, workOf, writeIn, zipOf } from "../../course/grader/submissions.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
@@ -55,5 +56,24 @@ test("the results tell a failed lab from a missing one, and name the version tha
     expect.stringMatching(/^"c",0,failed,.*,failed,0 of \d,"lease.ts:1 /),
     expect.stringMatching(/^"d",0,,.*,not handed in,,$/),
     expect.stringMatching(/^"e",0,,.*,unreadable,,$/),
+  ]);
+});
+
+test("given a mistake that only a longer search finds, then the usual grading passes it, and the longer one names its search", async () => {
+  write(`longer/right/${program}`, answer);
+  write(
+    `longer/rare/${program}`,
+    answer.replace("  return", "  if (electionTimeout === 1661) return Infinity;\n  return"),
+  );
+  const gradeWith = async (...options: readonly string[]) => {
+    const { out } = await adrift(["lab", "--json", ...options, "--grade", "longer/right", "longer/rare"]);
+    const { isLongerSearch, learners } = JSON.parse(out);
+    return [isLongerSearch, ...learners.map(({ labs }: Graded) => labs[0]?.text)];
+  };
+  expect(await gradeWith()).toEqual([false, "Who may read?", "Who may read?"]);
+  expect(await gradeWith("--seed", "7")).toEqual([
+    true,
+    "Who may read? (also in the longer search)",
+    expect.stringContaining("Only in the longer search: no old value"),
   ]);
 });

@@ -8,7 +8,6 @@ import { printable } from "../../../device/printable.ts";
 import { removePath } from "../../base/file-system.ts";
 import { type Paint, painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { seedsMax } from "../../course/grader/grader.ts";
 import type { GradingOptions } from "../../course/grader/grader-setup.ts";
 import { csvOf, type Graded, gradedOf } from "../../course/grader/grades.ts";
 import { findSubmissions } from "../../course/grader/submissions.ts";
@@ -42,8 +41,9 @@ export async function gradeClass(shell: Shell, given: readonly string[], options
   } finally {
     removePath(scratch);
   }
-  if (json === true) out.write(`${JSON.stringify({ seed, learners }, null, 2)}\n`);
-  else err.write(`The larger cases are those of the seeds ${seed} to ${seed + seedsMax - 1}.\n`);
+  const search = { seed: seed ?? 1, isLongerSearch: seed !== undefined };
+  if (json === true) out.write(`${JSON.stringify({ ...search, learners }, null, 2)}\n`);
+  else if (seed !== undefined) err.write(`This was a longer search than your students have, with the seed ${seed}.\n`);
   if (csv !== undefined) writeCsv(shell, csv, learners);
   if (interruption.isRequested) return exitStatus.unknown;
   if (hasUnreadable) return exitStatus.usage;

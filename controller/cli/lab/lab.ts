@@ -41,7 +41,7 @@ export type LabOptions = PageOptions & {
   readonly yes?: true;
   readonly bench?: string;
   readonly language?: Language;
-  readonly seed: number;
+  readonly seed?: number;
 };
 
 /** The arguments of `adrift lab`. */

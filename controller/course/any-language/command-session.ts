@@ -31,8 +31,11 @@ import { readProgramFiles } from "./program-files.ts";
 export type LabCommand = LabPaths & { readonly command: ProgramCommand };
 
 /** The cases of a stage. Default: its own schedules. */
-type Cases = Pick<StagePlan, "firstSeed" | "runs" | "earlier" | "createWitness"> &
+export type Cases = Pick<StagePlan, "firstSeed" | "runs" | "earlier" | "createWitness"> &
   Partial<Pick<StagePlan, "nodes" | "schedule">>;
+
+/** The cases of a verdict, for the learner and for the teacher. */
+export const usualCases: Cases = { firstSeed: 1, runs: 1 };
 
 const caseSchema = z.object({
   stage: z.enum(stageNames),
@@ -79,7 +82,7 @@ export class CommandSession implements Session {
   async #gradeStage(check: CheckName, follower: Follower): Promise<Result> {
     const folder = this.#workspace.path;
     const stored = caseSchema.safeParse(this.#workspace.progress.earlier?.again).data;
-    const cases = { firstSeed: 1, runs: 1, earlier: stored?.stage === stageOf(check) ? stored : undefined };
+    const cases = { ...usualCases, earlier: stored?.stage === stageOf(check) ? stored : undefined };
     try {
       if (this.#command === null && this.#workspace.isInGo)
         follower.onProgress("that it builds (the first build takes a minute)");

@@ -40,7 +40,7 @@ export function withSafetyNet(check: Check): Check {
   return {
     ...check,
     search,
-    trySeed,
+    ...(check.trySeed !== undefined && { trySeed }),
     repeat: orEscaped(check.repeat),
     runAgain: orEscaped(check.runAgain ?? check.repeat),
   };

@@ -13,8 +13,14 @@ import { preload } from "../../tester/programs/command.ts";
 import { checkedWords, findCommand, goSourceIn, UnavailableProgram } from "../../tester/programs/find-program.ts";
 import { BuildFailure, MissingGo } from "../../tester/programs/go-build.ts";
 import { sitecustomize, withPythonSettings } from "../../tester/programs/python.ts";
-import { compileMistake, gradeCommand, type LabCommand } from "../any-language/command-session.ts";
-import type { SeedsResult } from "../grade.ts";
+import {
+  type Cases,
+  compileMistake,
+  gradeCommand,
+  type LabCommand,
+  usualCases,
+} from "../any-language/command-session.ts";
+import type { Grade } from "../grade.ts";
 import { confine, inside } from "../judge/confinement.ts";
 import { Judge } from "../judge/judge.ts";
 import { startRestricted } from "../judge/processes.ts";
@@ -23,13 +29,11 @@ import type { CheckName } from "../labs/checks.ts";
 import { gradeStages, type Result } from "../session.ts";
 import { Workspace } from "../workspace.ts";
 import { buildSubmission } from "./go-submission.ts";
-import { type GraderMessage, type GraderTask, type LabResult, seedsMax } from "./grader.ts";
+import { type GraderMessage, type GraderTask, type LabResult, longerRounds } from "./grader.ts";
 import { machineFaultIn, notGradedAfter, whyUnavailable } from "./machine-faults.ts";
 
-/** The processor time for the larger random cases of a lab. */
-const forMs = 20_000;
-/** A run of processes takes up to a second, so a stage gets few random schedules. */
-const commandRuns = 4;
+/** A run of processes takes up to a second, so a longer search gives a stage few random schedules. */
+const longerCommandRuns = 4;
 const follower = { onProgress: () => undefined, isCancelled: () => false };
 /** How V8 ends a process whose code has exhausted the heap or the stack. */
 const fatalSignals = ["SIGABRT", "SIGTRAP", "SIGILL", "SIGSEGV"] as const;
@@ -58,7 +62,7 @@ function resultAfter(error: unknown, { path }: GraderTask): LabResult {
   return cause === null ? { problem: error.message, place: null } : { cause };
 }
 
-async function gradeLab(task: GraderTask): Promise<Result | SeedsResult> {
+async function gradeLab(task: GraderTask): Promise<LabResult> {
   const { lab, path, seed } = task;
   send({ step: "compiling", checksPassed: 0 });
   const workspace = new Workspace(lab, path);
@@ -80,10 +84,19 @@ async function gradeLab(task: GraderTask): Promise<Result | SeedsResult> {
   const result = await gradeChecks(lab, "check", (check) =>
     ask({ kind: "grade", bundle, checks: [check], earlier: null }),
   );
-  if ("problem" in result || result.failure !== null) return result;
-  const checks = lab.checks.map(({ check }) => check);
-  send({ step: "check", checksPassed: checks.length - 1 });
-  return ask({ kind: "seeds", bundle, checks, fromSeed: seed, seedsMax, forMs });
+  if (!isPassed(result)) return result;
+  const tryRound = (round: number) => {
+    send({ step: "check", checksPassed: lab.checks.length - 1 });
+    return ask({ kind: "seeds", bundle, passed: result.results, round });
+  };
+  let last = await tryRound(0);
+  if (seed === null || !isPassed(last)) return last;
+  for (let more = 0; more < longerRounds && isPassed(last); more += 1) last = await tryRound(seed + more);
+  return { ...last, isOfLongerSearch: true };
+}
+
+function isPassed(result: Result): result is Grade {
+  return "results" in result && result.failure === null;
 }
 
 function startJudge({ judgeFile, scratch, view }: GraderTask, nodeOptions: readonly string[]): ChildProcess {
@@ -106,15 +119,17 @@ function startJudge({ judgeFile, scratch, view }: GraderTask, nodeOptions: reado
   return child;
 }
 
-async function gradeProgram(words: readonly string[], task: GraderTask): Promise<Result> {
+async function gradeProgram(words: readonly string[], task: GraderTask): Promise<LabResult> {
   const command = await prepareCommand(words, task);
+  const result = await gradeStagesOf(command, words, task, usualCases);
+  if (task.seed === null || !isPassed(result)) return result;
+  const longer = await gradeStagesOf(command, words, task, { firstSeed: task.seed, runs: longerCommandRuns });
+  return { ...longer, isOfLongerSearch: true };
+}
+
+function gradeStagesOf(command: LabCommand, words: readonly string[], task: GraderTask, cases: Cases): Promise<Result> {
   return gradeChecks(task.lab, "stage", async (check) => {
-    const { result, testRun } = await gradeCommand(
-      command,
-      check,
-      { firstSeed: task.seed, runs: commandRuns },
-      follower,
-    );
+    const { result, testRun } = await gradeCommand(command, check, cases, follower);
     const { failure } = testRun.result;
     const cause = failure && machineFaultIn(failure, words[0] ?? "", task.path);
     if (cause !== null) throw new MachineFault(cause);

@@ -16,8 +16,8 @@ import type { GraderSetup } from "./grader.ts";
 import { type NotGraded, notGradedAfter } from "./machine-faults.ts";
 import type { Submission } from "./submissions.ts";
 
-/** With `yes`, submissions run without a question where they cannot be confined. */
-export type GradingOptions = { readonly seed: number; readonly yes?: true };
+/** `seed` asks for a longer search. With `yes`, submissions run without a question where they cannot be confined. */
+export type GradingOptions = { readonly seed?: number; readonly yes?: true };
 
 /** Bundles the judge into `scratch`, and probes Go and the sandbox. @throws {UserError} if the user declines to grade without it */
 export async function prepareGrading(
@@ -52,7 +52,7 @@ export async function prepareGrading(
     );
     if (yes !== true) await confirmUnconfined(shell);
   }
-  return { seed, judgeFile, python, view: unconfined === null ? { shown, hidden } : null };
+  return { seed: seed ?? null, judgeFile, python, view: unconfined === null ? { shown, hidden } : null };
 }
 
 /** Asks only in a terminal: a script gets the warning, and continues. */

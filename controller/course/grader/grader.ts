@@ -8,18 +8,18 @@ import { entriesIn, orElse, removePath } from "../../base/file-system.ts";
 import { NodeFailure } from "../../tester/programs/failures.ts";
 import { Supervisor } from "../../tester/programs/process/supervisor.ts";
 import { checkEveryMs } from "../../tester/programs/process/time-limit.ts";
-import type { SeedsResult } from "../grade.ts";
 import { limits, type View } from "../judge/confinement.ts";
 import type { Lab } from "../lab.ts";
 import type { Result } from "../session.ts";
 import { fullDisk, isDiskFull, type NotGraded, notGradedAfter } from "./machine-faults.ts";
 
-/** The most larger random cases, per lab and learner. */
-export const seedsMax = 200;
+/** A longer search has so many times the random cases of a verdict. */
+export const longerRounds = 10;
 
 /** What is the same for a whole class. `view` is `null` where processes cannot be confined. */
 export type GraderSetup = {
-  readonly seed: number;
+  /** Selects the cases of a longer search; `null` if there is none. */
+  readonly seed: number | null;
   readonly judgeFile: string;
   readonly view: View | null;
   readonly python: string;
@@ -28,8 +28,8 @@ export type GraderSetup = {
 /** A line to the process: one lab to grade. `scratch` is the submission's temporary folder. */
 export type GraderTask = GraderSetup & { readonly lab: Lab; readonly path: string; readonly scratch: string };
 
-/** How the grading of a lab ends. */
-export type LabResult = Result | SeedsResult | NotGraded;
+/** How the grading of a lab ends. `isOfLongerSearch`: the lab has passed the checks that its learner has. */
+export type LabResult = (Result & { readonly isOfLongerSearch?: true }) | NotGraded;
 
 /** A line from the process: a step begins, or the lab is graded. */
 export type GraderMessage =

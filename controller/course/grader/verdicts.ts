@@ -1,4 +1,4 @@
-/** Judges the labs of a class, with the same checks that learners see, plus new seeds. */
+/** Judges the labs of a class, with the same checks that learners see. */
 
 import { mkdtempSync, realpathSync } from "node:fs";
 import { availableParallelism, tmpdir, totalmem } from "node:os";
@@ -118,11 +118,19 @@ function verdictOf({ number, title, checks }: Lab, { result, checksPassed }: Jud
     };
   };
   if ("cause" in result) return { ...failed("", result.cause), result: "not graded" };
-  if ("problem" in result) return failed("", `${result.place ?? ""} ${result.problem} ${result.output?.at(-1) ?? ""}`);
+  const search = result.isOfLongerSearch ? "Only in the longer search: " : "";
+  if ("problem" in result)
+    return failed("", `${search}${result.place ?? ""} ${result.problem} ${result.output?.at(-1) ?? ""}`);
   const { failure } = result;
-  if (failure === null) return passed;
-  const name = checks.find(({ check }) => check === failure.check)?.name;
+  if (failure === null)
+    return result.isOfLongerSearch ? { ...passed, text: `${title} (also in the longer search)` } : passed;
+  const at = checks.findIndex(({ check }) => check === failure.check);
+  const name = checks[at]?.name;
   const where = failure.place ? `${name}, ${failure.place}` : name;
-  const verdict = failed(`${title}: `, `${where}: ${failure.problem} (${failure.found})`);
+  // The random cases of an earlier check run after the last check.
+  const verdict = {
+    ...failed(`${title}: `, `${search}${where}: ${failure.problem} (${failure.found})`),
+    checksPassed: at,
+  };
   return failure.isUnexplained === true ? { ...verdict, result: "not graded" } : verdict;
 }

@@ -6,25 +6,21 @@ import { checkSteps } from "../labs/step-checks.ts";
 import { traceOf, traceOfPlay } from "../scenes/tracing.ts";
 import type { Job, JudgeMessage } from "./jobs.ts";
 
-/** Never throws: an internal error in Adrift is returned as a `fault` message. `nowMs` is the clock for `forMs`. */
-export function answerTo(job: Job, checks: Checks, nowMs = () => performance.now()): JudgeMessage {
+/** Never throws: an internal error in Adrift is returned as a `fault` message. */
+export function answerTo(job: Job, checks: Checks): JudgeMessage {
   try {
-    return { kind: "answer", answer: run(job, checks, nowMs) };
+    return { kind: "answer", answer: run(job, checks) };
   } catch (error) {
     return { kind: "fault", message: messageOf(error), stack: stackOf(error) };
   }
 }
 
-function run(job: Job, checks: Checks, nowMs: () => number) {
+function run(job: Job, checks: Checks) {
   switch (job.kind) {
     case "grade":
       return grade(checks, job.bundle, job.checks, job.earlier);
-    case "seeds": {
-      const endMs = nowMs() + job.forMs;
-      // On a busy machine, loading the code may use up the time.
-      const shouldContinue = (seeds: number) => seeds < job.seedsMax && (seeds === 0 || nowMs() < endMs);
-      return trySeeds(checks, job.bundle, job.checks, job.fromSeed, shouldContinue);
-    }
+    case "seeds":
+      return trySeeds(checks, job.bundle, job.passed, job.round);
     case "trace":
       return { trace: traceOf(checkOf(checks, job.check), job.bundle, job.failure) };
     case "play":

@@ -1,6 +1,6 @@
 /** The messages between the command and its judge. */
 
-import type { EarlierFailure, Grade, LabFailure, SeedsResult } from "../grade.ts";
+import type { CheckResult, EarlierFailure, Grade, LabFailure } from "../grade.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Bundle, Mistake } from "../script/learner.ts";
 import type { Findings } from "../steps/finding.ts";
@@ -15,14 +15,12 @@ type GradeJob = {
   readonly earlier: EarlierFailure | null;
 };
 
-/** Tries larger random cases, until a limit is reached. */
+/** Tries a round of random cases, for the checks that have passed. */
 type SeedsJob = {
   readonly kind: "seeds";
   readonly bundle: Bundle;
-  readonly checks: readonly CheckName[];
-  readonly fromSeed: number;
-  readonly seedsMax: number;
-  readonly forMs: number;
+  readonly passed: readonly CheckResult[];
+  readonly round: number;
 };
 
 /** Records the run of a failure, or without one an ordinary run. */
@@ -44,7 +42,7 @@ export type Job = GradeJob | SeedsJob | TraceJob | PlayJob | StepsJob;
 type Traced = { readonly trace: Trace | null };
 type Answers = {
   grade: Grade;
-  seeds: SeedsResult;
+  seeds: Grade;
   trace: Traced;
   play: Traced;
   steps: { readonly findings: Findings };

@@ -15,7 +15,7 @@ const limits = { callMsMax: 3_000, checkMsMax: 20_000, memoryMax: 700 * 1_024 * 
 
 /** A counter that is 0 while nothing runs, and whether the learner's code runs. Shared with the watchdog's thread. */
 const pulse = new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
-/** In CPU time, a busy machine reaches the same verdicts as an idle one, and tries as many seeds. */
+/** In CPU time, a busy machine reaches the same verdicts as an idle one. */
 const workedMs = (): number => process.cpuUsage().user / 1_000;
 watchPulse({
   workedMs,
@@ -31,7 +31,7 @@ const send = joinParent<JudgeMessage>();
 // Ignore rejections in the learner's code: a handler that returns a promise is reported as a mistake.
 process.on("unhandledRejection", () => undefined);
 process.on("message", (job: Job) => {
-  const answer = answerTo(job, allChecks, workedMs);
+  const answer = answerTo(job, allChecks);
   // The watchdog must also see the learner's promises, which run after this function and may never end.
   setImmediate(() => {
     Atomics.store(pulse, 0, 0);

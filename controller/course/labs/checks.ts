@@ -12,11 +12,6 @@ export const allChecks = {
   ...realServerChecks,
 };
 
-/** Whether any of these checks can also generate larger random cases. */
-export function haveLargerCases(names: readonly CheckName[]): boolean {
-  return names.some((name) => allChecks[name].trySeed !== undefined);
-}
-
 /** The name of a check. */
 export type CheckName = keyof typeof allChecks;
 

@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, inject, test } from "vitest";
-import { type Grade, grade, type LabFailure, trySeeds } from "../grade.ts";
+import { type Grade, grade, trySeeds } from "../grade.ts";
 import { hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";
 import { readLabs } from "../lab-folders.ts";
@@ -16,9 +16,8 @@ import { allChecks } from "./checks.ts";
 
 const isThorough = inject("isThorough");
 
-/** The larger random cases that each right answer must pass, and the CPU time in which each mistake must be caught. */
-const usualLimits = { seeds: isThorough ? 100 : 0, cpuSeconds: 2 };
-const limitsOfStages = { seeds: isThorough ? 10 : 0, cpuSeconds: 5 };
+/** The CPU time in which each mistake must be caught. */
+const cpuSecondsOfSmallCase = { usual: 2, stages: 5 };
 /** A long case runs only after all small ones. */
 const cpuSecondsOfLongCase = 8;
 /** These stages run a hundred schedules or more, and only after all other stages. */
@@ -40,7 +39,7 @@ module.exports = (function printing(value) {
 
 describe.each(readLabs())("lab $number, $title", (lab) => {
   const checks = lab.checks.map(({ check }) => check);
-  const limits = lab.anyLanguage === undefined ? usualLimits : limitsOfStages;
+  const usualCpuSeconds = cpuSecondsOfSmallCase[lab.anyLanguage === undefined ? "usual" : "stages"];
 
   test("given the starting point, then it runs and fails the first check", async () => {
     const { failure, results } = gradeOf(checks, await bundled(lab, `start/${lab.file}`));
@@ -57,10 +56,7 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
     async (file) => {
       const answer = await bundled(lab, file);
       const tried = checks.filter((check) => isThorough || isQuick(check));
-      expect(gradeOf(tried, answer).failure).toBeNull();
-      expect(
-        withoutMistake(trySeeds(allChecks, answer, checks, 1, (seeds) => seeds < limits.seeds)).failure,
-      ).toBeNull();
+      expect((isThorough ? verdictOf : gradeOf)(tried, answer).failure).toBeNull();
     },
   );
 
@@ -83,18 +79,16 @@ describe.each(readLabs())("lab $number, $title", (lab) => {
 
   test.each(isThorough ? mistakesIn(lab) : [])(
     "given the mistake $name, then its hint is shown",
-    async ({ name, source, check, hint, needsLargerCase }) => {
+    async ({ name, source, check, hint }) => {
       const code = await bundled(lab, `wrong/${name}`);
       const began = cpuSecondsOfThread();
-      const failure: LabFailure | null =
-        (needsLargerCase ? null : gradeOf(checks, code).failure) ??
-        withoutMistake(trySeeds(allChecks, code, checks, 1, (seeds) => seeds < 1_000)).failure;
+      const { failure } = verdictOf(checks, code);
       const cpuSeconds = cpuSecondsOfThread() - began;
       expect(failure?.check).toBe(check);
       expect(failure && hintsFor(lab, failure, source)[0]?.name, failure?.problem).toBe(hint);
       if (lab.anyLanguage !== undefined) expect(failure?.rule).toBeDefined();
-      const isLong = failure?.found === "in a long case" || failure?.found === "with unusual strings";
-      const cpuSecondsMax = isLongStage(check) ? cpuSecondsOfHostile : limits.cpuSeconds;
+      const isLong = /in a long case|with unusual strings|random run/.test(failure?.found ?? "");
+      const cpuSecondsMax = isLongStage(check) ? cpuSecondsOfHostile : usualCpuSeconds;
       const isLate = isLong || lateChecks.includes(check);
       expect(cpuSeconds).toBeLessThan(isLate ? cpuSecondsOfLongCase : cpuSecondsMax);
     },
@@ -130,9 +124,8 @@ function otherAnswersIn({ path, file }: Lab): readonly string[] {
 function mistakesIn(lab: Lab) {
   return readdirSync(join(lab.path, "wrong")).map((name) => {
     const text = readFileSync(join(lab.path, "wrong", name), "utf8");
-    const [, check, hint, larger] =
-      /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)(, in a larger case)?$/m.exec(text) ?? [];
-    return { name, source: readProgram(lab, `wrong/${name}`), check, hint, needsLargerCase: larger !== undefined };
+    const [, check, hint] = /^(?:\/\/|#) fails: ([\w-]+), hint: ([\w-]+)$/m.exec(text) ?? [];
+    return { name, source: readProgram(lab, `wrong/${name}`), check, hint };
   });
 }
 
@@ -142,6 +135,12 @@ async function bundled(lab: Lab, file: string): Promise<Bundle> {
 
 function gradeOf(checks: readonly CheckName[], code: Bundle): Grade {
   return withoutMistake(grade(allChecks, code, checks, null));
+}
+
+/** The grade with the late random cases, as a learner and a teacher get it. */
+function verdictOf(checks: readonly CheckName[], code: Bundle): Grade {
+  const first = gradeOf(checks, code);
+  return first.failure === null ? withoutMistake(trySeeds(allChecks, code, first.results)) : first;
 }
 
 function withoutMistake<Result extends object>(result: Result | Mistake): Result {

@@ -28,8 +28,8 @@ export type Rules = Looks & {
   readonly view?: Body | undefined;
 };
 
-/** A request that the user can send. Default client: a new one. */
-export type Offer = { readonly label: string; readonly body: Body; readonly client?: string };
+/** A request that the user or the search can send. `text` is its sentence in a story. Default client: a new one. */
+export type Offer = { readonly label: string; readonly body: Body; readonly text?: string; readonly client?: string };
 
 /** A run as its rules see it. */
 export type PlayedRun = {

@@ -46,7 +46,8 @@ export function unusedText({ calls }: PlayedRun, field: string): string {
 }
 
 /** The request to broadcast a new message. */
-export function broadcastOffers(_node: string, run: PlayedRun): readonly Offer[] {
+export function broadcastOffers(node: string, run: PlayedRun): readonly Offer[] {
   const message = unusedText(run, "message");
-  return [{ label: `broadcast ${message}`, body: { type: "broadcast", message, msg_id: 1 } }];
+  const text = `A person at ${node} writes "${message}".`;
+  return [{ label: `broadcast ${message}`, text, body: { type: "broadcast", message, msg_id: 1 } }];
 }

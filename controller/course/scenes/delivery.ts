@@ -2,7 +2,6 @@
 
 import type { Json } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/index.ts";
-import type { Moment } from "../../../sim/nodes/surprises.ts";
 import type { Learner } from "../script/learner.ts";
 
 /** The messages that a node has delivered. */
@@ -29,6 +28,6 @@ export class Delivery {
 }
 
 /** The learner's line that delivered the latest message. */
-export function placeOfDelivery({ now }: Extract<Moment, { kind: "view" }>): string | null {
+export function placeOfDelivery({ now }: { readonly now: Body }): string | null {
   return now["places"]?.at(-1) ?? null;
 }

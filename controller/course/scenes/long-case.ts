@@ -4,7 +4,6 @@
  */
 
 import type { Json } from "../../../device/json.ts";
-import { createRandom, type Random } from "../../../device/random.ts";
 import { count } from "../../base/words.ts";
 import { type Check, type Failure, type Problem, plainStory, stated } from "../check.ts";
 import type { Learner } from "../script/learner.ts";
@@ -65,21 +64,6 @@ export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
   };
 }
 
-/** A check whose search ends with its first random cases, so that they count wherever the search does. */
-export function withFirstSeeds(check: Check, seeds: number): Check {
-  return {
-    ...check,
-    search(learner) {
-      const outcome = check.search(learner);
-      for (let seed = 1; seed <= seeds && outcome.failure === null; seed += 1) {
-        const failure = check.trySeed?.(learner, seed) ?? null;
-        if (failure !== null) return { summary: failure.found, failure };
-      }
-      return outcome;
-    },
-  };
-}
-
 const padding = "x".repeat(600);
 
 /** Texts that code mistakes for no text, for a property of all objects, or for each other once it has made keys of them. */
@@ -133,25 +117,6 @@ export function smallestOf<Step, Found>(steps: readonly Step[], play: (steps: re
     return found !== null;
   });
   return smallest;
-}
-
-/** A case of random steps, the same ones each time. A failure shows only the steps that it needs. */
-export function withRandomSteps<Step>(
-  runs: number,
-  draw: (random: Random) => readonly Step[],
-  play: (learner: Learner, steps: readonly Step[]) => Finding | null,
-): LongCase {
-  return {
-    sizes: Array.from({ length: runs }, (_, seed) => seed),
-    run(learner, seed) {
-      const steps = draw(createRandom(seed));
-      const first = play(learner, steps);
-      if (first === null) return null;
-      const needed = neededOf(steps, (fewer) => play(learner, fewer) !== null);
-      learner.journal.clear();
-      return play(learner, needed) ?? first;
-    },
-  };
 }
 
 /** A problem with a story that names none of the learner's lines. `null` if there is no problem. */

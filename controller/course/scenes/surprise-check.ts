@@ -1,8 +1,9 @@
-/** A check that looks for the smallest surprises that break a promise. */
+/** A check that looks for the smallest surprises that break a promise, and then tries long cases and random runs. */
 
 import type { Json } from "../../../device/json.ts";
 import type { Body, Program } from "../../../device/node/index.ts";
-import { createRandom, type Random } from "../../../device/random.ts";
+import { createRandom } from "../../../device/random.ts";
+import { hostOf } from "../../../sim/nodes/node-host.ts";
 import {
   findSmallestFailure,
   type Judge,
@@ -20,8 +21,10 @@ import { type Narrator, searchText, surpriseStory } from "../narration/surprise-
 import { type ByHand, smallRules } from "../play/small-rules.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
+import { withRandomRuns } from "../search/random-runs.ts";
+import type { RunRules, Scenario } from "../search/scenario.ts";
 import type { Looks, WorldRecordingSettings } from "../trace/world-recording.ts";
-import { smallestOf } from "./long-case.ts";
+import { type LongCase, withLongCases } from "./long-case.ts";
 import { panelOfView, worldRecordingOf } from "./tracing.ts";
 
 /** A promise, and the cases that test it. */
@@ -29,8 +32,10 @@ export type SurpriseSetting = {
   readonly program: (learner: Learner, isShown: boolean) => Program;
   /** All are searched, in this order. */
   readonly cases: readonly [SearchedCase, ...SearchedCase[]];
-  /** Generates a larger random case. Default: none. */
-  readonly draw?: (random: Random) => SmallCase;
+  /** Tried after `cases`, and before the random runs. */
+  readonly longCases: readonly LongCase[];
+  /** The random runs. They have the view of the first case, and by default the requests for playing by hand. */
+  readonly random: Omit<Scenario, "rulesOf"> & Partial<Pick<RunRules, "requestsAt" | "watch">>;
   readonly judge: Judge<Problem>;
   readonly byHand: ByHand;
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
@@ -43,24 +48,23 @@ export type SurpriseSetting = {
   /** Further ways in which the lab shows its runs. */
   readonly looks?: Looks;
   /** The learner's line that caused a change in what clients see. Default: unknown. */
-  readonly placeOfView?: (moment: Extract<Moment, { kind: "view" }>) => string | null;
+  readonly placeOfView?: RunRules["placeOfView"];
 };
 
 /** A small case, and the most surprises with which it is searched. */
 export type SearchedCase = SmallCase & { readonly surprisesMax: number };
 
-/** The data needed to replay a failure: the seed of a larger case or the index of a small one, and the surprises. */
-type Again = { readonly seed: number | null; readonly small?: number; readonly surprises: readonly number[] };
+/** The data needed to replay a failure: the index of its case, and the surprises. */
+type Again = { readonly small?: number; readonly surprises: readonly number[] };
 
 /** A picture with more moments cannot be read. Collecting them takes quadratic time if views grow. */
 const momentsMax = { drawn: 40, collected: 300 };
 /** Only nodes that poll have more places for a surprise. */
 const placesMax = 3_000;
-const drawnSurprisesMax = 5;
 
 /** Creates the check of a promise. */
 export function surpriseCheck(setting: SurpriseSetting): Check {
-  const { program: programOf, cases, draw, narrator, patienceMs, client } = setting;
+  const { program: programOf, cases, random, narrator, patienceMs, client } = setting;
   const [first] = cases;
   const looks = {
     panelOf: setting.panelOf ?? panelOfView(first.view),
@@ -70,8 +74,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     inOwnWords: (body: Body) => withoutRequestIds(body, first),
     ...setting.looks,
   };
-  const caseOf = ({ seed, small = 0 }: Omit<Again, "surprises">): SmallCase =>
-    (seed === null ? cases[small] : draw?.(createRandom(seed))) ?? first;
+  const caseOf = ({ small = 0 }: Omit<Again, "surprises">): SmallCase => cases[small] ?? first;
 
   const patient = (small: SmallCase) => (patienceMs === undefined ? small : { ...small, settleMs: patienceMs });
 
@@ -150,7 +153,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     return failed && failureOf(learner, failed.run, failed.problem, "the same case as before", failed.again);
   }
 
-  return {
+  const smallCheck: Check = {
     search(learner) {
       let runs = 0;
       for (const [small, each] of cases.entries()) {
@@ -165,7 +168,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
         const { surprises } = run;
         const isUsual = surprises.length === 0 && countsSurprises;
         const found = isUsual ? "in the usual order, without a surprise" : summary;
-        const failure = failureOf(learner, run, problem, found, { seed: null, small, surprises });
+        const failure = failureOf(learner, run, problem, found, { small, surprises });
         return { summary, failure: { ...failure, facts: { ...failure.facts, countsSurprises } } };
       }
       const surprisesMax = Math.max(...cases.map((each) => each.surprisesMax));
@@ -178,15 +181,21 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
       looks,
       rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
     },
-    ...(draw !== undefined && { trySeed }),
   };
 
-  function trySeed(learner: Learner, seed: number): Failure | null {
-    const { places } = runAgain(learner, { seed, surprises: [] });
-    const all = drawSurprises(createRandom(`surprises ${seed}`), places.length);
-    const failed = smallestOf(all, (surprises) => failingRun(learner, { seed, surprises }));
-    return failed && failureOf(learner, failed.run, failed.problem, `a random run, seed ${seed}`, failed.again);
-  }
+  return withRandomRuns(withLongCases(smallCheck, setting.longCases), {
+    ...random,
+    rulesOf: (learner, _setup, narrate) => ({
+      ...looks,
+      start: hostOf(programOf(learner, narrate !== undefined)),
+      view: first.view,
+      requestsAt: random.requestsAt ?? setting.byHand.requestsAt,
+      judge: setting.judge,
+      watch: random.watch,
+      narrator,
+      placeOfView: setting.placeOfView,
+    }),
+  });
 }
 
 /** The simulator numbers the clients' requests, and no code reads that. The learner's own messages stay whole. */
@@ -215,12 +224,4 @@ function lineOfMoment(moment: Moment, { placeOfView }: SurpriseSetting): string 
     default:
       return moment satisfies never;
   }
-}
-
-/** Distinct places, ascending. */
-function drawSurprises(random: Random, places: number): readonly number[] {
-  if (places === 0) return [];
-  const count = random.between(0, drawnSurprisesMax + 1);
-  const drawn = new Set(Array.from({ length: count }, () => random.between(0, places)));
-  return [...drawn].sort((a, b) => a - b);
 }

@@ -7,15 +7,14 @@ import { printable } from "../../../device/printable.ts";
 import { commandText } from "../../base/command-text.ts";
 import type { Interruption, Stream } from "../../base/shell.ts";
 import { terminal } from "../../base/terminal.ts";
-import { count, listed } from "../../base/words.ts";
+import { listed } from "../../base/words.ts";
 import type { Grade, LabFailure } from "../grade.ts";
 import type { Hint } from "../hint.ts";
 import { DebuggedRun } from "../judge/debugged-run.ts";
 import type { Lab, LabCheck } from "../lab.ts";
 import { fileIn } from "../lab-programs.ts";
-import { haveLargerCases } from "../labs/checks.ts";
 import { isExperiment } from "../script/experiment-bundle.ts";
-import { failureIn, gradeAfterSeeds, type Result, type Session } from "../session.ts";
+import { failureIn, type Result, type Session } from "../session.ts";
 import type { Instruction } from "../steps/instruction.ts";
 import { readInstructions } from "../steps/read-instructions.ts";
 import { ticksOf } from "../steps/ticks.ts";
@@ -62,10 +61,6 @@ export type LoopSetting = {
 /** Polling a few small files is cheap and, unlike file system notifications, never stops silently. */
 const pollEveryMs = 50;
 
-/** Larger cases run in steps, so that a save interrupts them soon. */
-const seedsStepMs = 100;
-const seedsForMs = 30_000;
-
 /** Runs until the learner ends it. Returns whether the lab is passed. */
 export async function runLoop(setting: LoopSetting): Promise<boolean> {
   const loop = new Loop(setting);
@@ -102,8 +97,6 @@ class Loop {
   #isPassed = false;
   /** The text on the screen below the result, such as hints. Reset with each new result. */
   #textBelow = "";
-  /** How many larger cases the current code has passed, and how long they took; `null` if none are running. */
-  #searched: { readonly seeds: number; readonly ms: number } | null = null;
 
   constructor(setting: LoopSetting) {
     this.#setting = setting;
@@ -136,7 +129,6 @@ class Loop {
       this.#setting.noteRuns();
       const { version } = this.#setting.workspace;
       if (version !== this.#version) await this.#answerSave(version);
-      else if (this.#searched !== null) await this.#tryMore(this.#searched);
       await this.#answerKey();
       await pause(pollEveryMs);
     }
@@ -221,8 +213,6 @@ class Loop {
     this.#steps = this.#stage === null ? open.filter(({ check }) => check === failure?.check) : [];
     this.#isPassed = "results" in result && failure === null;
     this.#noteProgress(failure);
-    const hasLargerCases = session.trySeeds !== undefined && haveLargerCases(lab.checks.map(({ check }) => check));
-    this.#searched = this.#isPassed && hasLargerCases ? { seeds: 0, ms: 0 } : null;
     this.#draw(result, "");
     screen.write(note);
     if (workspace.earlyNote !== undefined) this.#write(`\n${paragraphs(workspace.earlyNote, page.columns)}`);
@@ -249,24 +239,6 @@ class Loop {
     this.#write("problem" in result ? mistakeText(result, page) : gradeText(lab, result, page));
     this.#write(openStepText(this.#instructions, failureIn(result), page) + textBelow);
     this.#textBelow = textBelow;
-  }
-
-  /** Tries larger cases for a moment, and updates their number in place. */
-  async #tryMore({ seeds, ms }: { readonly seeds: number; readonly ms: number }): Promise<void> {
-    const { lab, page, session } = this.#setting;
-    const began = performance.now();
-    const result = await session.trySeeds?.(seeds + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
-    if (result === undefined) return;
-    if ("problem" in result) return this.#show(result);
-    const { failure } = result;
-    if (failure !== null) {
-      return this.#show(gradeAfterSeeds(lab, failure));
-    }
-    const tried = { seeds: seeds + result.seeds, ms: ms + performance.now() - began };
-    this.#write(
-      `${terminal.toLineStart}${page.paint("green", "✓")} It also holds in ${count(tried.seeds, "larger random case")}. `,
-    );
-    this.#searched = tried.ms < seedsForMs ? tried : null;
   }
 
   async #press(key: string): Promise<void> {

@@ -46,6 +46,7 @@ export function messageText(id: string): string {
 export class Tape {
   readonly messageIds = new MessageIds();
   readonly #ids: readonly string[];
+  readonly #hasHandClocks: boolean;
   readonly #moves: Move[] = [];
   readonly #clocksMs: Record<string, number> = {};
   readonly #duplicates = new WeakSet<Flight>();
@@ -54,8 +55,10 @@ export class Tape {
   /** The nodes whose start has had no turn of its own yet. A message may arrive before that. */
   readonly #starting = new Set<string>();
 
-  constructor(ids: readonly string[]) {
+  /** @param hasHandClocks The nodes' clocks are not the world's, and the same moves set them in the same way. */
+  constructor(ids: readonly string[], hasHandClocks = false) {
     this.#ids = ids;
+    this.#hasHandClocks = hasHandClocks;
   }
 
   get length(): number {
@@ -89,7 +92,7 @@ export class Tape {
     this.#clocksMs[node] ??= clockMs;
     if (flight === undefined && this.#starting.delete(node)) return;
     const action: Action = flight === undefined ? { kind: "timer", node } : this.#arrivalOf(flight);
-    this.#add({ ...action, atUs, clocks: { atMs, clockMs } });
+    this.#add({ ...action, atUs, ...(!this.#hasHandClocks && { clocks: { atMs, clockMs } }) });
   }
 
   addLoss(flight: Flight, atUs: number): void {

@@ -52,6 +52,8 @@ export type WorldRecordingSettings = Looks &
   Partial<Pick<Play, "seed">> & {
     /** Whether the nodes are processes in real time, which send outside of turns. */
     readonly isRealTime?: boolean;
+    /** Whether the nodes run on a `HandClock`. */
+    readonly hasHandClocks?: boolean;
     /** After so many moves, the run cannot be taken over, and its messages have no lines. Default: what a tape holds. */
     readonly movesMax?: number;
   };
@@ -104,7 +106,7 @@ export class WorldRecording extends Recording implements Witness {
   constructor(settings: WorldRecordingSettings) {
     super(settings.ids);
     this.#settings = settings;
-    this.tape = new Tape(settings.ids);
+    this.tape = new Tape(settings.ids, settings.hasHandClocks);
   }
 
   /** The cables that are cut in any direction. */

@@ -5,7 +5,7 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Grade, LabFailure } from "../../course/grade.ts";
 import type { CheckName } from "../../course/labs/checks.ts";
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
-import { gradeAfterSeeds, LabSession, type Result } from "../../course/session.ts";
+import { LabSession, type Result } from "../../course/session.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import type { Reason } from "../../course/work/versions.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
@@ -19,9 +19,6 @@ import type { LabTools } from "./tools.ts";
 const pauseMs = 300;
 /** Most failures are found sooner. Otherwise an ordinary run is shown while the checks go on. */
 const ordinaryRunAfterMs = 1_500;
-/** Larger random cases run in steps, so that a change interrupts them soon. */
-const seedsStepMs = 100;
-const seedsForMs = 30_000;
 
 export class Attempt {
   readonly lab: TabLab;
@@ -42,8 +39,6 @@ export class Attempt {
   readonly isChecking = signal(false);
   /** The name of the check that is running, if they run one at a time. */
   readonly progress = signal<string | null>(null);
-  /** How many larger random cases the current code has passed. */
-  readonly seeds = signal(0);
   /** The internal error that prevented the latest check or example. Reset when the next one begins. */
   readonly fault = signal<string | null>(null);
   /** Changes when the code is replaced other than by typing, so that the editor must show it. */
@@ -192,24 +187,10 @@ export class Attempt {
     });
     if (version !== this.#version) return;
     this.#show(result);
-    if (this.isPassed && this.lab.hasLargerCases) await this.#tryMore(version);
-  }
-
-  async #tryMore(version: number): Promise<void> {
-    const endMs = performance.now() + seedsForMs;
-    while (version === this.#version && this.isCoding.value && performance.now() < endMs) {
-      const searched = await this.#session.trySeeds(this.seeds.value + 1, Number.MAX_SAFE_INTEGER, seedsStepMs);
-      if (version !== this.#version) return;
-      if ("problem" in searched) return this.#show(searched);
-      const { seeds, failure } = searched;
-      if (failure !== null) return this.#show(gradeAfterSeeds(this.lab, failure));
-      this.seeds.value += seeds;
-    }
   }
 
   #show(result: Result): void {
     this.isChecking.value = false;
-    this.seeds.value = 0;
     this.result.value = result;
     this.#isRunAhead.value = false;
     if ("problem" in result) return;

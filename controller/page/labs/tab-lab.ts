@@ -16,8 +16,6 @@ export type TabLab = Omit<Lab, "path"> & {
   readonly stages: readonly { readonly check: string; readonly task: string }[];
   /** The program whose run answers the question. */
   readonly example: string;
-  /** Whether code that has passed is tried in larger random cases. */
-  readonly hasLargerCases: boolean;
   /** Whether a part of the lab happens on a real bench. The list shows such a lab with its command. */
   readonly needsTerminal: boolean;
 };

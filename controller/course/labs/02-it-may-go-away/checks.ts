@@ -1,19 +1,17 @@
 /** Checks of a request that must count exactly once, although messages are lost and machines restart. */
 
 import type { Body, Handlers, Message, Node, Program } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
 import { cableBetween } from "../../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import type { Narrator } from "../../narration/surprise-story.ts";
-import { type LongCase, sizesUpTo, withLongCases, withRandomSteps } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
-import { drawOrderSteps, drawQuietSteps, restartOf, takeOrderStep } from "./random-orders.ts";
 
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");
@@ -21,43 +19,41 @@ const view = { type: "read" };
 
 /** Checks that every order is counted despite these surprises. `mayRepeat` allows counting an order twice or more. */
 export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = false): Check {
-  const small = surpriseCheck({
+  const restarts = surprises.includes("restarts");
+  const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
+  const ofShop = mayRepeat ? [] : [oldCopy(restarts), outOfOrder];
+  const ofBoth = mayRepeat || restarts ? [endOfRetries(restarts, 0), endOfRetries(restarts, 1)] : [];
+  return surpriseCheck({
     program: programOf,
     cases: [
       { ...caseOf(1, surprises), surprisesMax: 2 },
       { ...caseOf(2, surprises), surprisesMax: 2 },
     ],
-    draw: (random: Random) => caseOf(random.between(1, 4), surprises),
+    longCases: [...ofPhone, ...ofShop, ...ofBoth],
+    random: {
+      runs: restarts ? { early: 600, late: 2_000 } : { early: mayRepeat ? 0 : 60, late: 400 },
+      setups: [
+        { ids, stepsMax: 20, requestsMax: 3 },
+        { ids, stepsMax: 50, requestsMax: 6 },
+        { ids, stepsMax: 80, requestsMax: 14 },
+      ],
+      faults: restarts ? ["lose", "restart"] : ["lose"],
+      isPrompt: ({ src, dest }) => src === dest,
+      // Later, a lost order would hide one that was counted twice.
+      watch: ({ world, calls }) => (mayRepeat ? null : excessOf(calls.length, world.peek("shop", view))),
+    },
     judge: mayRepeat ? judgeLoss : judge,
     byHand: {
       requestsAt(node, { calls }) {
         const number = calls.length + 1;
-        return node === "phone" ? [{ label: `order ${number}`, body: { type: "tap", number, msg_id: number } }] : [];
+        const [label, text] = [`order ${number}`, `The person orders pizza ${number}.`];
+        return node === "phone" ? [{ label, text, body: { type: "tap", number, msg_id: number } }] : [];
       },
       judge: (run, isOver) => (mayRepeat ? null : judgeExcess(run)) ?? (isOver ? judgeLoss(run) : null),
     },
     narrator,
     client: "person",
     hidesAnswers: true,
-  });
-  const restarts = surprises.includes("restarts");
-  const ofPhone = mayRepeat || restarts ? [longCut(restarts), ordersInCut(restarts)] : [];
-  const ofShop = mayRepeat ? [] : [oldCopy(restarts), outOfOrder];
-  const ofBoth = mayRepeat || restarts ? [endOfRetries(restarts, 0), endOfRetries(restarts, 1)] : [];
-  const random = mayRepeat ? [] : [drawOrderSteps, drawQuietSteps].map((draw) => randomOrders(draw, restarts));
-  return withLongCases(small, [...ofPhone, ...ofShop, ...ofBoth, ...random]);
-}
-
-function randomOrders(drawSteps: typeof drawOrderSteps, restarts: boolean): LongCase {
-  const draw = (random: Random) => drawSteps(random, restarts);
-  return withRandomSteps(150, draw, (learner, steps) => {
-    const run = new ScriptedRun(learner, programOf(learner), ids, view);
-    run.isLate = ({ src, dest }) => src !== dest;
-    const story = steps.flatMap((step) => takeOrderStep(run, step));
-    run.isLate = () => false;
-    run.release();
-    waitForTotal(run, run.calls.length);
-    return run.finding(judge, [...story, "All late messages arrive."]);
   });
 }
 
@@ -276,9 +272,13 @@ function judge(run: SmallRun): string | null {
   return judgeExcess(run) ?? judgeLoss(run);
 }
 
-function judgeExcess(run: SmallRun): string | null {
-  const total = totalOf(run.views.get("shop") ?? {});
-  return total > run.calls.length ? miscount(run.calls.length, total) : null;
+function judgeExcess({ calls, views }: SmallRun): string | null {
+  return excessOf(calls.length, views.get("shop"));
+}
+
+function excessOf(ordered: number, shopView: Body | null | undefined): string | null {
+  const total = totalOf(shopView ?? {});
+  return total > ordered ? miscount(ordered, total) : null;
 }
 
 /** An order may be lost if the phone restarted before confirming it. */
@@ -286,6 +286,10 @@ function judgeLoss({ calls, views }: SmallRun): string | null {
   const total = totalOf(views.get("shop") ?? {});
   const confirmed = calls.filter(({ answer }) => answer !== null).length;
   return total < confirmed ? miscount(confirmed, total) : null;
+}
+
+function restartOf(node: string): string {
+  return `${node} restarts, without what it had not saved.`;
 }
 
 function miscount(ordered: number, total: number): string {

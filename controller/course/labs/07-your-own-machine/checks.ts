@@ -62,7 +62,7 @@ export function machineCheck(start: Start): Check {
     },
     repeat: (learner, again) => failureOf(learner, start, again as BankCase, "the same case as before"),
   };
-  return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [manyPayments] : [])]);
+  return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [similarAccounts, manyPayments] : [])]);
 }
 
 /** All short lists of payments, then a few in each variation, with the snapshot at every place. */
@@ -78,18 +78,34 @@ function casesOf(start: Start): readonly BankCase[] {
 }
 
 /** So many payments that receipts of six digits, drawn from a hash or a seeded generator, repeat. */
-const manyPayments: LongCase = {
-  sizes: [11_000],
-  run(learner, size) {
-    const [bank, board, deposit] = [new Bank(), new Board("n1", learner), { account: "Ada", amount: 10 }];
-    for (let index = 1; index <= size; index += 1) {
-      board.apply(deposit, index);
-      const problem = bank.problemOf(deposit, board);
-      if (problem !== null) return findingOf(problem, [`Ada deposits 10, ${count(index, "time")} in a row.`]);
-    }
-    return null;
-  },
-};
+const manyPayments = depositsInTurn(["Ada"], 11_000, (times) => `Ada deposits 10, ${times} in a row.`);
+
+/** Receipts repeat if they join a name and a count or an index without a separator: "11" and 11, but also "111" and 1. */
+const similarAccounts = depositsInTurn(
+  ["111", "11", "1"],
+  400,
+  (times) => `The accounts "111", "11" and "1" get a deposit of 10 in turn, ${times} in all.`,
+);
+
+function depositsInTurn(
+  accounts: readonly string[],
+  deposits: number,
+  sentenceOf: (times: string) => string,
+): LongCase {
+  return {
+    sizes: [deposits],
+    run(learner) {
+      const [bank, board] = [new Bank(), new Board("n1", learner)];
+      for (let index = 1; index <= deposits; index += 1) {
+        const deposit = { account: accounts[(index - 1) % accounts.length] ?? "", amount: 10 };
+        board.apply(deposit, index);
+        const problem = bank.problemOf(deposit, board);
+        if (problem !== null) return findingOf(problem, [sentenceOf(count(index, "time"))]);
+      }
+      return null;
+    },
+  };
+}
 
 /** More accounts and receipts than a bank or a snapshot with a bound keeps. Each account gets two deposits. */
 function manyAccounts(start: Start): LongCase {

@@ -1,13 +1,12 @@
 /** Checks for a store whose clients hold a lock, but may stall until another client has acquired it. */
 
 import type { Handlers, Message, Node, Request } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
-import { type LongCase, sizesUpTo, withLongCases, withRandomSteps } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo } from "../../scenes/long-case.ts";
 import { wrongResult } from "../../scenes/results.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
@@ -57,12 +56,12 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     surprises,
     restarting: ["store"],
     view: { type: "view" },
-    // A late answer only delays the request that follows it, and a lost one only ends the client's payments.
-    isRoutine: ({ src }) => src === "store",
+    isRoutine: isAnswer,
   });
   // The lab's question is about a late write. A late read fails too, but loses no payment.
   const lateWrite = { ...caseOf([[10], [5]]), isRoutine: ({ body }: Message) => body.type !== "write" };
-  const small = surpriseCheck({
+  const restarts = surprises.includes("restarts");
+  return surpriseCheck({
     program: (learner, isShown) =>
       learnersProgram(learner, (node) =>
         node.id === "store" ? startStore(learner, node, isShown) : startClient(node),
@@ -75,7 +74,15 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
       // The same write twice is no duplicate if a refund lies between.
       { ...caseOf([[5, -5, 5, -5, 1], [1]]), surprisesMax: 1 },
     ],
-    draw: (random) => caseOf(holders.map(() => drawPayments(random))),
+    longCases: [oldWrite(restarts, isSumChecked)],
+    random: {
+      runs: restarts ? { early: 600, late: 1_000 } : { early: 30, late: 300 },
+      setups: [{ ids: [...holders, "store"], stepsMax: 30, requestsMax: 9 }],
+      faults: restarts ? ["restart"] : [],
+      restarting: ["store"],
+      isPrompt: isAnswer,
+      requestsAt: (node, run) => [10, -10, 0].flatMap((amount) => requestsAt(node, run, amount)),
+    },
     judge: (run) => judge(run, isSumChecked),
     byHand: { requestsAt, isTooEarly, judge: (run) => judge(run, isSumChecked) },
     narrator,
@@ -85,34 +92,11 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     },
     placeOfView: ({ now }) => now["place"] ?? null,
   });
-  const restarts = surprises.includes("restarts");
-  return withLongCases(small, [oldWrite(restarts, isSumChecked), randomRequests(restarts, isSumChecked)]);
 }
 
-/** The requests of three clients arrive in any order. A step names the client whose next one arrives, or the store for a restart. */
-function randomRequests(restarts: boolean, isSumChecked: boolean): LongCase {
-  const actors = restarts ? [...holders, "store", "store"] : holders;
-  // The lock passes on during a run.
-  const draw = (random: Random) =>
-    Array.from({ length: 12 }, (_, at) => random.pick(actors.filter((name) => 2 * holders.indexOf(name) <= at + 2)));
-  return withRandomSteps(300, draw, (learner, steps) => {
-    const program = learnersProgram(learner, (node) => startStore(learner, node, false));
-    const run = new ScriptedRun(learner, program, ["store"]);
-    const story = steps.flatMap((client) => {
-      if (client === "store") {
-        run.restart(client);
-        return "store restarts, without what it had not saved.";
-      }
-      const token = usualTokens[holders.indexOf(client)];
-      const last = run.world.log.findLast((event) => event.kind === "message" && event.message.dest === client);
-      const { op = "write", balance = 0 } = last?.kind === "message" ? last.message.body : {};
-      if (balance === null) return [];
-      const body = op === "write" ? { type: "read" } : { type: "write", amount: 1, balance: balance + 1 };
-      run.request("store", { ...body, token }, client);
-      return `${client}'s ${body.type} arrives, with token ${token}.`;
-    });
-    return run.finding((ended) => judge(ended, isSumChecked), story);
-  });
+/** A late answer only delays the request that follows it, and a lost one only ends the client's payments. */
+function isAnswer({ src }: Message): boolean {
+  return src === "store";
 }
 
 /** Anna's write arrives when a store with a bounded memory has forgotten that her token is old. */
@@ -161,19 +145,16 @@ function requestsOf(
 }
 
 /** A client pays with the token that it has, or first takes the lock. It waits for the end of each payment. */
-function requestsAt(node: string, { calls }: PlayedRun): readonly Offer[] {
+function requestsAt(node: string, { calls }: PlayedRun, amount = 10): readonly Offer[] {
   const last = calls.findLast((call) => call.node === node);
   if (node === "store" || last?.answer === null) return [];
   const token = last?.body["token"] ?? Math.max(0, ...calls.map(({ body }) => body["token"])) + 1;
-  return [{ label: `pay 10 with token ${token}`, body: { type: "pay", token, amount: 10, msg_id: 1 } }];
+  const text = `${node} wants to add ${amount}, with token ${token}.`;
+  return [{ label: `pay ${amount} with token ${token}`, text, body: { type: "pay", token, amount, msg_id: 1 } }];
 }
 
 function isTooEarly(node: string, _request: unknown, { calls }: PlayedRun): boolean {
   return node !== "store" && calls.some((call) => call.node === node && call.answer === null);
-}
-
-function drawPayments(random: Random): readonly number[] {
-  return Array.from({ length: random.between(1, 4) }, () => random.between(1, 100));
 }
 
 /** A client reads the balance, adds its payment, and writes the sum. It stops when the store refuses. */

@@ -1,19 +1,19 @@
 /** Checks of candidates that elect their leader through a coordination service. */
 
 import type { Body, Handlers, Message, Node, Program } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
 import type { Judge, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { Check, Problem } from "../../check.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
-import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
 import { printed } from "../../script/printed.ts";
+import type { Setup } from "../../search/scenario.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { Entries } from "../../types.ts";
 import { type ServiceAnswer, serviceName, startService } from "./election-service.ts";
@@ -24,9 +24,9 @@ const pauseMs = 10_000;
 /** Only candidates that poll get this far in a small case. A search of all their requests would take hours. */
 const eventsMax = 2_000;
 
-/** Creates a check with five candidates, some of which die one after the other. */
+/** Creates a check with candidates that die one after the other. */
 export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Problem | null): Check {
-  const small = surpriseCheck({
+  return surpriseCheck({
     program: programOf,
     cases: [
       // First the leader dies, then one that waits, then the next leader.
@@ -34,7 +34,13 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
       // The candidates that wait die first.
       { ...caseOf(5, ["n4", "n3", "n2", "n1"]), surprisesMax: 1 },
     ],
-    draw: drawCase,
+    longCases: [lastSurvivor(judge, "from the back"), lastSurvivor(judge, "from the front")],
+    random: {
+      runs: { early: 30, late: 1_000 },
+      setups: [setupOf(3), setupOf(4), setupOf(5), setupOf(7)],
+      faults: [],
+      isPrompt: isRoutine,
+    },
     judge: (run) =>
       run.log.length > eventsMax ? "The candidates never stop sending requests while they wait." : judge(run),
     byHand: { requestsAt, judge },
@@ -48,10 +54,6 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
     looks: { inOwnWords },
     placeOfView: ({ now }) => now["place"] ?? null,
   });
-  return withLongCases(withFirstSeeds(small, 30), [
-    lastSurvivor(judge, "from the back"),
-    lastSurvivor(judge, "from the front"),
-  ]);
 }
 
 /** All candidates but the last one die. Depending on how it waits, one of the two orders wakes it up at each death. */
@@ -83,24 +85,24 @@ function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
     clients: [deaths.map((node) => ({ node, body: { type: "die" }, pauseMs }))],
     surprises: ["late"],
     view: { type: "view" },
-    // A late answer only delays the request that follows it.
-    isRoutine: ({ src, body }) => src === serviceName || body.type === "leads" || body.type === "end",
+    isRoutine,
   };
 }
 
-/** One candidate survives. As in the cases, each dies only when the others have reacted to the last death. */
-function requestsAt(node: string, { ids, calls, isSettled }: PlayedRun): readonly Offer[] {
-  const alive = ids.filter((id) => id !== serviceName && !calls.some((call) => call.node === id));
-  return isSettled && alive.length > 1 && alive.includes(node) ? [{ label: "die", body: { type: "die" } }] : [];
+function setupOf(candidates: number): Setup {
+  return { ids: [...boardsOf(candidates), serviceName], stepsMax: 7 * candidates, requestsMax: candidates };
 }
 
-function drawCase(random: Random): SmallCase {
-  const candidates = random.between(2, 8);
-  const alive = boardsOf(candidates);
-  const deaths = Array.from({ length: random.between(1, candidates) }, () => {
-    return alive.splice(random.between(0, alive.length), 1);
-  });
-  return caseOf(candidates, deaths.flat());
+/** A late answer only delays the request that follows it. The other two messages are the lab's own. */
+function isRoutine({ src, body }: Message): boolean {
+  return src === serviceName || body.type === "leads" || body.type === "end";
+}
+
+/** One candidate survives. Requests can be late for any time, so a death does not wait for them. */
+function requestsAt(node: string, { ids, calls }: PlayedRun): readonly Offer[] {
+  const alive = ids.filter((id) => id !== serviceName && !calls.some((call) => call.node === id));
+  const offer = { label: "die", text: `The computer of ${node} fails.`, body: { type: "die" } };
+  return alive.length > 1 && alive.includes(node) ? [offer] : [];
 }
 
 /** Two candidates never lead at the same time, and one of the survivors leads in the end. */

@@ -4,7 +4,7 @@ import type { Json } from "../../../../device/json.ts";
 import { createRandom } from "../../../../device/random.ts";
 import { count, seconds } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
+import { type Check, type Failure, firstFailure, plainStory, usualSeeds } from "../../check.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import { playgroundOf } from "../../scenes/tracing.ts";
@@ -82,6 +82,8 @@ export function cacheCheck(promise: keyof typeof judges): Check {
       const table = promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
       return { summary: `holds in all ${count(cases.length, "case")}`, ...table, failure: null };
     },
+    // A case takes a tenth of a second.
+    seeds: { ...usualSeeds, late: 10 },
     trySeed(learner, seed) {
       const random = createRandom(seed);
       const visits = random.between(1, visitsMax + 1);

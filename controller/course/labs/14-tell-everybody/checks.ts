@@ -2,32 +2,53 @@
 
 import type { Json } from "../../../../device/json.ts";
 import type { Handlers, Node, Program } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
 import type { SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { BroadcastPromise } from "../../../check/workloads/orders.ts";
 import type { Check } from "../../check.ts";
 import { broadcastOffers } from "../../play/small-rules.ts";
 import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
-import { type LongCase, sizesUpTo, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo, withUnusualTexts } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
-import { shuffledTalks } from "../../scenes/shuffled-talk.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
+import type { Scenario } from "../../search/scenario.ts";
 import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
-import { randomDeaths } from "./random-deaths.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
 type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
 
 const view = { type: "read" };
 
+/** The last promise includes the others, so its runs add to theirs. */
+const randomRuns = {
+  "best-effort": { early: 60, late: 400 },
+  reliable: { early: 200, late: 800 },
+  uniform: { early: 1_500, late: 3_000 },
+};
+
+const setups: Scenario["setups"] = [
+  { ids: boardsOf(5), stepsMax: 12, requestsMax: 1 },
+  { ids: boardsOf(3), stepsMax: 14, requestsMax: 3 },
+  { ids: boardsOf(5), stepsMax: 20, requestsMax: 2 },
+  { ids: boardsOf(3), stepsMax: 50, requestsMax: 8 },
+  { ids: boardsOf(4), stepsMax: 20, requestsMax: 3 },
+  { ids: boardsOf(5), stepsMax: 8, requestsMax: 1 },
+  { ids: boardsOf(7), stepsMax: 20, requestsMax: 1 },
+];
+
 /** The check of one promise. Messages can be late, and are lost only if their sender dies. */
-export function broadcastCheck(promise: BroadcastPromise): Check {
-  const small = surpriseCheck({
+export function broadcastCheck(promise: keyof typeof randomRuns): Check {
+  // Without a death, the later promises add nothing to the first.
+  const longCases = {
+    "best-effort": [oldCopies, relay(promise), deadMinority, unusualTexts, manyWriters],
+    reliable: [relay(promise)],
+    uniform: [relay(promise), lonelyMinority],
+  }[promise];
+  return surpriseCheck({
     program: programOf,
     cases: [
       { ...broadcastCase(promise), surprises: ["late", "dies"], surprisesMax: 3 },
@@ -36,7 +57,8 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
       { ...caseOf(5, ["n1"]), surprises: ["dies"], surprisesMax: 2 },
       { ...caseOf(4, ["n1"]), surprisesMax: 1 },
     ],
-    draw: drawCase,
+    longCases,
+    random: { runs: randomRuns[promise], setups, faults: ["die"] },
     judge: broadcastJudge(promise),
     byHand: {
       requestsAt: broadcastOffers,
@@ -47,12 +69,6 @@ export function broadcastCheck(promise: BroadcastPromise): Check {
     narrator: broadcastNarrator,
     placeOfView: placeOfDelivery,
   });
-  // Without a death, the later promises add nothing to the first.
-  const long = promise === "best-effort" ? [oldCopies, relay(promise), deadMinority, unusualTexts] : [relay(promise)];
-  if (promise === "best-effort") long.push(shuffledTalks(hiddenProgramOf, broadcastJudge(promise)));
-  if (promise === "uniform") long.push(lonelyMinority);
-  long.push(promise === "best-effort" ? manyWriters : randomDeaths(hiddenProgramOf, broadcastJudge(promise)));
-  return withFirstSeeds(withLongCases(small, long), 30);
 }
 
 const clusterSizes = [3, 4, 5, 6, 7, 8, 12, 27];
@@ -188,15 +204,6 @@ function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
     return {};
   };
   return withHidden({ ...handlers, broadcast }, "read", read);
-}
-
-/** Up to five nodes, and up to three messages from any of them. */
-function drawCase(random: Random): SmallCase {
-  const nodes = random.between(3, 6);
-  return caseOf(
-    nodes,
-    Array.from({ length: random.between(1, 4) }, () => random.pick(boardsOf(nodes))),
-  );
 }
 
 /** Each sender has a message of its own. All are sent at once. */

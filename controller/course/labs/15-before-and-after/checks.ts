@@ -2,7 +2,7 @@
 
 import type { Json } from "../../../../device/json.ts";
 import type { Body, Handlers, Node, Program } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
+import { createRandom, type Random } from "../../../../device/random.ts";
 import type { ClientRequest, Judge, SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { count, ordinal } from "../../../base/words.ts";
 import { type EventsFigure, type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
@@ -12,17 +12,9 @@ import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
 import { broadcastOffers } from "../../play/small-rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
-import {
-  type LongCase,
-  sizesUpTo,
-  withFirstSeeds,
-  withLongCases,
-  withRandomSteps,
-  withUnusualTexts,
-} from "../../scenes/long-case.ts";
+import { type LongCase, sizesUpTo, smallestOf, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
-import { shuffledTalks } from "../../scenes/shuffled-talk.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
@@ -81,12 +73,22 @@ export function clockCheck(name: ClockName): Check {
       return { problem, story: isStopped ? story : plainStory([text]), play };
     },
   };
-  const overtaking = withRandomSteps(20, drawSendings, (learner, list) => {
+  function overtaking(learner: Learner, list: readonly Sending[], found: string): Failure | null {
     const { problem, story, play } = runEvents(learner, name, list, many.ids);
-    if (problem === null) return null;
-    return { problem, story: [...plainStory([`There are ${many.ids.length} nodes.`]), ...story], play };
-  });
-  return withLongCases(small, [ring, overtaking]);
+    const sentences = [...plainStory([`There are ${many.ids.length} nodes.`]), ...story];
+    return problem === null ? null : { problem, found, picture: [], story: sentences, play, again: { many: list } };
+  }
+  const check: Check = {
+    ...small,
+    seeds: { early: 20, late: 50, text: `random runs of ${many.ids.length} nodes` },
+    repeat: (learner, again) =>
+      Array.isArray(again)
+        ? repeat(learner, again)
+        : overtaking(learner, Object(again).many, "the same case as before"),
+    trySeed: (learner, seed) =>
+      smallestOf(drawSendings(createRandom(seed)), (list) => overtaking(learner, list, `a random run, seed ${seed}`)),
+  };
+  return withLongCases(check, [ring]);
 }
 
 function drawSendings(random: Random): readonly Sending[] {
@@ -172,7 +174,8 @@ function talkOf(utterances: readonly Utterance[]): SmallCase {
 const judgeCausal: Judge = (run) =>
   (broadcastJudge("causal")(run) ?? broadcastJudge("best-effort")(run))?.problem ?? null;
 
-const shortTalksCheck = surpriseCheck({
+/** The check that no node delivers an answer before its question. */
+export const causalCheck = surpriseCheck({
   program: programOf,
   cases: [
     { ...talkOf([["n1"], ["n2", 0]]), surprisesMax: 2 },
@@ -180,12 +183,26 @@ const shortTalksCheck = surpriseCheck({
     { ...talkOf([["n1"], ["n2", 0], ["n1", 1]]), reversesLate: true, surprisesMax: 3 },
     { ...talkOf([["n1"], ["n3"], ["n2", 1], ["n1", 2]]), surprisesMax: 2 },
   ],
-  draw(random) {
-    const answers = Array.from(
-      { length: random.between(2, 6) },
-      (_, place): Utterance => [random.pick(ids), random.between(0, place + 1)],
-    );
-    return { ...talkOf([[random.pick(ids)], ...answers]), reversesLate: random.chance(1, 2) };
+  longCases: [
+    longTalk("in reverse order"),
+    longTalk("in order"),
+    { ...longTalk("in reverse order", many.ids, "n11"), sizes: [3, 30] },
+    withUnusualTexts((learner, one, other) => {
+      const run = new ScriptedRun(learner, programOf(learner, false), ids, { type: "read" });
+      for (const message of [one, other]) run.request("n1", { type: "broadcast", message });
+      run.waitFor(() => ids.every((id) => run.viewOf(id)["messages"]?.length >= 2));
+      return run.finding(judgeCausal, [`A person at n1 writes "${one}", and then "${other}".`]);
+    }),
+  ],
+  random: {
+    runs: { early: 100, late: 2_000 },
+    setups: [
+      { ids, stepsMax: 24, requestsMax: 6 },
+      { ids: boardsOf(4), stepsMax: 40, requestsMax: 8 },
+      { ids, stepsMax: 50, requestsMax: 14 },
+      { ids: boardsOf(6), stepsMax: 50, requestsMax: 8 },
+    ],
+    faults: [],
   },
   judge: judgeCausal,
   byHand: {
@@ -196,20 +213,6 @@ const shortTalksCheck = surpriseCheck({
   narrator: broadcastNarrator,
   placeOfView: placeOfDelivery,
 });
-
-/** The check that no node delivers an answer before its question. */
-export const causalCheck = withLongCases(withFirstSeeds(shortTalksCheck, 50), [
-  longTalk("in reverse order"),
-  longTalk("in order"),
-  { ...longTalk("in reverse order", many.ids, "n11"), sizes: [3, 30] },
-  withUnusualTexts((learner, one, other) => {
-    const run = new ScriptedRun(learner, programOf(learner, false), ids, { type: "read" });
-    for (const message of [one, other]) run.request("n1", { type: "broadcast", message });
-    run.waitFor(() => ids.every((id) => run.viewOf(id)["messages"]?.length >= 2));
-    return run.finding(judgeCausal, [`A person at n1 writes "${one}", and then "${other}".`]);
-  }),
-  shuffledTalks((learner) => programOf(learner, false), judgeCausal),
-]);
 
 /**
  * All letters of a talk wait at n3 for the first one. Whichever way a node walks through its list of them, in one of the

@@ -3,20 +3,13 @@
 import { createCopies } from "../../../../device/algorithms/register/copies.ts";
 import type { Json } from "../../../../device/json.ts";
 import type { Body, Handlers, Message, Node, Program } from "../../../../device/node/index.ts";
-import type { Random } from "../../../../device/random.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { Check, Problem } from "../../check.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
-import {
-  type Finding,
-  type LongCase,
-  withLongCases,
-  withRandomSteps,
-  withUnusualTexts,
-} from "../../scenes/long-case.ts";
+import { type Finding, type LongCase, withUnusualTexts } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
@@ -30,18 +23,28 @@ const key = "x";
 
 /** The check of one promise. */
 export function registerCheck(promise: RegisterPromise): Check {
-  const small = surpriseCheck({
+  return surpriseCheck({
     program: programOf,
     cases: cases[promise],
-    draw: drawCase,
+    longCases: promise === "atomic" ? [slowCopies, contestedRead, shortcuts] : [unusualTexts],
+    random: {
+      runs: { early: 0, late: promise === "atomic" ? 1_000 : 100 },
+      setups: [
+        { ids: registerCase.ids, stepsMax: 250, requestsMax: 60, given: "prompt answers" },
+        { ids: registerCase.ids, stepsMax: 150, requestsMax: 30 },
+        { ids: registerCase.ids, stepsMax: 250, requestsMax: 60, given: "prompt answers" },
+      ],
+      faults: [],
+      // Late answers matter only to requests that overlap at a node. Without them, a run gets further.
+      isPrompt: ({ body }, { given }) => body.type === "answer" && given === "prompt answers",
+      requestsAt: overlappingRequestsAt,
+    },
     judge: (run) => judge(run, promise),
     byHand: { requestsAt, isTooEarly, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
     patienceMs: 20_000,
     narrator: registerNarrator,
     looks: registerLooks(),
   });
-  if (promise !== "atomic") return withLongCases(small, [unusualTexts]);
-  return withLongCases(small, [slowCopies, contestedRead, shortcuts, withRandomSteps(80, drawSteps, playSteps)]);
 }
 
 const write = (node: string, value: string): ClientRequest => ({ node, body: { type: "write", value } });
@@ -178,20 +181,6 @@ const unusualTexts = withUnusualTexts((learner, one, other) =>
   playSteps(learner, [...writeAndRead("n1", one), ...writeAndRead("n1", other)], "majority"),
 );
 
-/** Many writes stay unfinished, so that reads find different copies. */
-function drawSteps(random: Random): readonly Step[] {
-  const { ids } = registerCase;
-  const reach = (isStuck: boolean) => (isStuck ? [random.pick(ids)] : ids.toSpliced(random.between(0, 3), 1));
-  const [writes, stuck] = [random.between(2, 6), random.between(0, 4)];
-  return Array.from({ length: 40 }, () => {
-    const node = random.pick(ids);
-    const isWrite = random.chance(writes, 10);
-    const { body } = isWrite ? write(node, random.pick(["A", "B", "C", ""])) : read(node);
-    const [asks, stores] = [reach(random.chance(stuck, 40)), reach(random.chance(stuck, isWrite ? 4 : 20))];
-    return { node, body: random.chance(stuck, 12) ? null : body, asks, stores };
-  });
-}
-
 function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPromise = "atomic"): Finding | null {
   const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
   const story: string[] = [];
@@ -242,16 +231,6 @@ function answerText(call: Call): readonly string[] {
   return call.answer === null ? [] : [`${call.node} ${registerNarrator.answer(call)?.text}.`];
 }
 
-/** Each node has one client, so that it runs one write at a time. */
-function drawCase(random: Random): SmallCase {
-  let writes = 0;
-  const requestAt = (node: string): ClientRequest => ({
-    ...(random.chance(1, 2) ? read(node) : write(node, "ABCDEFGHI".charAt(writes++))),
-    pauseMs: random.between(0, 6),
-  });
-  return caseOf(...registerCase.ids.map((node) => Array.from({ length: random.between(1, 4) }, () => requestAt(node))));
-}
-
 function judge(run: SmallRun, promise: RegisterPromise): Problem | null {
   const waiting = run.calls.find(({ answer }) => answer === null);
   if (waiting === undefined) return judgeAnswers(run, promise);
@@ -282,6 +261,16 @@ function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
     { label: `write ${value}`, client, body: { type: "write", value, msg_id } },
     { label: "read", client, body: { type: "read", msg_id } },
   ];
+}
+
+/** Reads overlap at a node, also with its write. A write has a new value, or one that may have been written before. */
+function overlappingRequestsAt(node: string, run: PlayedRun): readonly Offer[] {
+  const writes = [unusedText(run, "value"), "A", ""].map((value) => ({
+    label: `write "${value}"`,
+    body: { type: "write", value, msg_id: 1 },
+  }));
+  const reading = { label: "read", body: { type: "read", msg_id: 1 } };
+  return [reading, reading, reading, reading, ...writes.filter(({ body }) => !isTooEarly(node, body, run))];
 }
 
 /** Two writes at one node would get the same version. */

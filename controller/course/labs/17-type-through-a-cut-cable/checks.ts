@@ -5,7 +5,7 @@ import { createRandom } from "../../../../device/random.ts";
 import { count, ordinal } from "../../../base/words.ts";
 import { pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Failure } from "../../check.ts";
-import { type LongCase, smallestOf, withFirstSeeds, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
+import { type LongCase, smallestOf, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
 import { longCut, longLine, type Shorten } from "./long-merges.ts";
 import { mergeRules, usualMerge } from "./merge-rules.ts";
@@ -73,6 +73,7 @@ export function mergeCheck(name: TypeName): Check {
       const { nodes, steps } = again as Again;
       return failureOf(play(learner, nodes, steps), { nodes, steps }, "the same case as before");
     },
+    seeds: { early: 60, late: 140, text: "random runs" },
     trySeed(learner, seed) {
       const random = createRandom(seed);
       const size = seed % 4 === 0 ? largest : larger;
@@ -103,5 +104,5 @@ export function mergeCheck(name: TypeName): Check {
   const shorten: Shorten = (learner, steps) => smallestFailure(learner, 3, steps, "in a long case");
   const own = { counter: [], list: [unusualItems], text: [longLine] }[name];
   const long = [longCut(name, shorten), similarNames, ...own];
-  return withFirstSeeds(withLongCases(small, long), 60);
+  return withLongCases(small, long);
 }

@@ -3,7 +3,6 @@
 import { bestEffort } from "../../../../device/algorithms/broadcast/index.ts";
 import type { Json } from "../../../../device/json.ts";
 import type { Program } from "../../../../device/node/index.ts";
-import { createRandom, type Random } from "../../../../device/random.ts";
 import {
   findLie,
   type HonestViews,
@@ -12,26 +11,23 @@ import {
   type LyingCase,
   viewsAfter,
 } from "../../../../sim/nodes/lies.ts";
+import type { Call } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
 import { type Check, type Failure, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import type { Rules } from "../../play/rules.ts";
+import type { Offer, Rules } from "../../play/rules.ts";
 import { Delivery } from "../../scenes/delivery.ts";
-import {
-  findingOf,
-  type LongCase,
-  sizesUpTo,
-  withFirstSeeds,
-  withLongCases,
-  withUnusualTexts,
-} from "../../scenes/long-case.ts";
+import { findingOf, type LongCase, sizesUpTo, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { panelOfView, worldRecordingOf } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
+import { withRandomRuns } from "../../search/random-runs.ts";
+import type { Scenario, Setup } from "../../search/scenario.ts";
 import type { Play } from "../../trace/play.ts";
 import type { Looks } from "../../trace/world-recording.ts";
 import type { Note, Teller } from "../../types.ts";
+import { broadcastNarrator } from "../14-tell-everybody/broadcast-narrator.ts";
 
 /** One entry per message that the liar may send to a node, listing its two possible contents. */
 function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
@@ -52,9 +48,6 @@ const boldLies = [["message"], ["echo", "echo", "echo"], ["ready", "ready", "rea
   return new Map(["n1", "n2", "n3"].map((id) => [id, notes]));
 });
 
-/** One run is short, and few lies matter. */
-const liesPerSeed = 10;
-
 /** Checks that honest nodes never deliver different messages and, with `all`, that either all deliver or none. */
 export function lieCheck(all: boolean): Check {
   // The first promise needs no third kind of note, and is tested twenty times faster without it.
@@ -63,7 +56,7 @@ export function lieCheck(all: boolean): Check {
   const judge = (lying: LyingCase, views: HonestViews) => judgeViews(lying, views, all);
   function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
     const given = { lying, lie: [...lie] };
-    const recording = worldRecordingOf(learner, { ids, seed: lying.latencySeed ?? 1, given, ...looksOf(lying) });
+    const recording = worldRecordingOf(learner, { ids, given, ...looksOf(lying) });
     const views = viewsAfter(programOf(learner), lying, lie, recording);
     const problem = judge(lying, views);
     return problem === null ? null : { ...failureOf(lying, lie, views, problem, found), recording };
@@ -96,17 +89,6 @@ export function lieCheck(all: boolean): Check {
       usual: { ids, given: { lying: honestSender("B", []), lie: [...(boldLies[1] ?? [])] } },
       rulesOf: (learner, play) => rulesOf(learner, play, all),
     },
-    trySeed(learner, seed) {
-      const random = createRandom(seed);
-      for (let tried = 0; tried < liesPerSeed; tried += 1) {
-        const honest = random.chance(1, 5);
-        const lying = { ...(honest ? honestSender("A", []) : lyingSender), latencySeed: seed * liesPerSeed + tried };
-        const lie = new Map(ids.filter((id) => id !== lying.liar).map((id) => [id, drawNotes(random, kinds)]));
-        const failure = failureOfLie(learner, lying, lie, `a random lie, seed ${seed}`);
-        if (failure !== null) return failure;
-      }
-      return null;
-    },
   };
   function tryTexts(learner: Learner, one: string, other: string): Failure | null {
     const lies = [...liesWith(one, other), ...liesWith(other, one)];
@@ -115,7 +97,57 @@ export function lieCheck(all: boolean): Check {
     return failures.find((failure) => failure !== null) ?? null;
   }
   const plainTexts: LongCase = { sizes: [1], run: (learner) => tryTexts(learner, "A", "B") };
-  return withLongCases(withFirstSeeds(small, 30), [...(all ? [] : [flood]), plainTexts, withUnusualTexts(tryTexts)]);
+  const long = [...(all ? [] : [flood]), plainTexts, withUnusualTexts(tryTexts)];
+  return withRandomRuns(withLongCases(small, long), scenarioOf(all));
+}
+
+/** The liar sends any note to any node at any step. Its notes arrive at once, since it could as well send them later. */
+function scenarioOf(all: boolean): Scenario {
+  const setupOf = (lying: LyingCase): Setup => ({ ids, stepsMax: 60, requestsMax: 30, given: { lying, lie: [] } });
+  const lyingSender = setupOf({ ids, liar: "n1", messages: [] });
+  const others = ["n2", "n3", "n4"].map((liar) => setupOf({ ...honestSender("A", []), liar }));
+  return {
+    runs: { early: 0, late: all ? 2_000 : 500 },
+    setups: [lyingSender, ...others.flatMap((each) => [each, lyingSender, lyingSender])],
+    faults: [],
+    isPrompt: ({ src, body }, { given }) => src === (given as Again).lying.liar || body.type === "received",
+    rulesOf(learner, setup) {
+      const { lying } = setup.given as Again;
+      const byHand = rulesOf(learner, setup, all);
+      const lies = offersOf(lying.liar);
+      return {
+        ...byHand,
+        view: { type: "read" },
+        requestsAt: (node, run) => (node === lying.liar ? lies : byHand.requestsAt(node, run)),
+        judge({ views, calls }) {
+          const honest = new Map([...views].filter(([id]) => id !== lying.liar));
+          if (lying.request === undefined || calls.some(isBroadcast)) return judgeViews(lying, honest, all);
+          const early = [...honest].find(([, view]) => deliveredIn(view) !== "");
+          return early === undefined
+            ? null
+            : `${early[0]} delivers a message, although n1 is honest and has sent none.`;
+        },
+        narrator: broadcastNarrator,
+      };
+    },
+  };
+}
+
+function offersOf(liar: string): readonly Offer[] {
+  const notes = notesOf(allKinds).flat() as Note[];
+  return ids
+    .filter((id) => id !== liar)
+    .flatMap((to) =>
+      notes.map((message) => ({
+        label: "lie",
+        text: `${liar} lies, and sends ${to} ${textOf(message)}.`,
+        body: { type: "lie", to, message },
+      })),
+    );
+}
+
+function isBroadcast({ body }: Call): boolean {
+  return body.type === "broadcast";
 }
 
 function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): string | null {
@@ -141,7 +173,7 @@ function looksOf({ liar }: LyingCase): Looks {
 }
 
 /** The liar is the one fault that four nodes can bear, so none crashes. */
-function rulesOf(learner: Learner, { given }: Play, all: boolean): Rules {
+function rulesOf(learner: Learner, { given }: Pick<Play, "given">, all: boolean): Rules {
   const { lying, lie } = given as Again;
   const { liar, request } = lying;
   return {
@@ -149,11 +181,12 @@ function rulesOf(learner: Learner, { given }: Play, all: boolean): Rules {
     start: hostsWithLiar(programOf(learner), liar, new Map(lie)),
     allows: () => false,
     requestsAt: (node, { calls }) =>
-      node === request?.node && calls.length === 0 ? [{ label: "broadcast", body: request.body }] : [],
+      node === request?.node && !calls.some(isBroadcast) ? [{ label: "broadcast", body: request.body }] : [],
     judge({ world, calls, isSettled }) {
       const views = ids.filter((id) => id !== liar).map((id) => [id, world.peek(id, { type: "read" }) ?? {}] as const);
       // The links repeat what is lost, so in a settled run every note has arrived.
-      if (isSettled && (request === undefined || calls.length > 0)) return judgeViews(lying, new Map(views), all);
+      if (isSettled && (request === undefined || calls.some(isBroadcast)))
+        return judgeViews(lying, new Map(views), all);
       // The others may still deliver.
       return judgeViews(lying, new Map(views.filter(([, view]) => deliveredIn(view) !== "")), false);
     },
@@ -205,13 +238,6 @@ const flood: LongCase = {
   },
 };
 
-/** What the liar sends one node: unlike in the search, also notes that contradict or repeat each other. */
-function drawNotes(random: Random, kinds: readonly Note["kind"][]): readonly Json[] {
-  return notesOf(kinds)
-    .flat()
-    .flatMap((note) => Array.from({ length: random.pick([0, 0, 1, 1, 1, 2]) }, () => note));
-}
-
 /** The data needed to replay a lie. */
 type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node: string, notes: readonly Json[]])[] };
 
@@ -249,7 +275,7 @@ function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): s
 }
 
 function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: string, found: string): Failure {
-  const { liar, request, latencySeed } = lying;
+  const { liar, request } = lying;
   const sent = [...lie].flatMap(([node, notes]) =>
     notes.map((note) => `${liar} sends ${node} ${textOf(note as Note)}.`),
   );
@@ -257,7 +283,6 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     `${liar} lies.`,
     ...(request === undefined ? [] : [`${request.node} sends "${request.body["message"]}" to all nodes.`]),
     ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
-    ...(latencySeed === undefined ? [] : ["Some notes overtake others."]),
   ];
   return {
     problem,

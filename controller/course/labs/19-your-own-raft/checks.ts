@@ -49,6 +49,7 @@ export function stageCheck(stage: StageName): Check {
     adviseOn: withNullCommandHint,
     explain: (learner, failure) =>
       mayLackReport(failure) ? withUnreportedChange(failure, loadProbed(learner.bundle), programOf) : failure,
+    seeds: { early: 0, late: 10, text: "runs with random schedules" },
     trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
     playing: {
       usual: { ids: ["n0", "n1", "n2"] },

@@ -8,9 +8,11 @@ import { neededOf } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { playgroundOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
+import { withRandomRuns } from "../../search/random-runs.ts";
+import type { Fault, Scenario, Setup } from "../../search/scenario.ts";
 import { Adversary, type Faults, plots, type Requests } from "./decision-adversary.ts";
 import { playContest } from "./decision-contest.ts";
-import { decisionRules } from "./decision-rules.ts";
+import { decisionRules, decisionRunRules } from "./decision-rules.ts";
 import { DecisionRun, type Step } from "./decision-run.ts";
 
 /** All that is needed to repeat a run. With `calm`, the network is calm after the steps, and the nodes must decide. */
@@ -62,8 +64,8 @@ export const progressCheck = checkOf(stalls, 12, { repeats: true, restarts: true
 function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsCalm: boolean): Check {
   const plotted = laps * plots.length;
   const seeds = plotted + (endsCalm ? 0 : laps * contestsPerLap);
-  const trySeed = (learner: Learner, seed: number, requests: Requests) => {
-    // Contests follow the plots. In the larger cases, they take turns with them, lap by lap.
+  const tryRun = (learner: Learner, seed: number, requests: Requests) => {
+    // Contests follow the plots. In the random cases, they take turns with them, lap by lap.
     const isContest = !endsCalm && seed >= plotted && (seed < seeds || Math.floor(seed / plots.length) % 2 === 0);
     const { problem, ...schedule } = isContest
       ? contest(learner, seed, faults, requests)
@@ -71,20 +73,40 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
     const found = `found in the ${ordinal(fixed.length + seed + 1)} run, and shortened`;
     return smallestFailure(learner, schedule, problem, found);
   };
-  return {
+  const hostile: Check = {
     search(learner) {
       let failure: Failure | null = null;
       for (const each of fixed)
         failure ??= smallestFailure(learner, each, play(learner, each).problem, "in a simple case");
       if (failure === null) {
         const requests = requestsOf(learner);
-        for (let seed = 0; seed < seeds && failure === null; seed += 1) failure = trySeed(learner, seed, requests);
+        for (let seed = 0; seed < seeds && failure === null; seed += 1) failure = tryRun(learner, seed, requests);
       }
       return { summary: failure?.found ?? `holds in ${count(fixed.length + seeds, "hostile run")}`, failure };
     },
     repeat: (learner, again) => (isSchedule(again) ? failureOf(learner, again, "the same case as before") : null),
-    trySeed: (learner, seed) => trySeed(learner, seeds + seed, requestsOf(learner)),
     playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules },
+  };
+  // The shared search finds nodes that get stuck, but seldom a second decision. So the adversary goes on beside it.
+  const shared = withRandomRuns(hostile, scenarioOf(faults, endsCalm));
+  return {
+    ...shared,
+    trySeed: (learner, seed) => shared.trySeed(learner, seed) ?? tryRun(learner, seeds + seed, requestsOf(learner)),
+    seeds: { ...shared.seeds, text: `${shared.seeds.text}, and in as many further hostile runs` },
+  };
+}
+
+function scenarioOf({ repeats, restarts }: Faults, endsCalm: boolean): Scenario {
+  const setupOf = (size: number): Setup => ({ ids: boardsOf(size), stepsMax: 40 * size, requestsMax: 5 });
+  const allowed = { lose: true, repeat: repeats, restart: restarts, die: endsCalm };
+  return {
+    runs: { early: 0, late: 200 },
+    setups: [setupOf(3), ...[3, 2, 3, 4, 3, 5].map(setupOf)],
+    faults: (Object.keys(allowed) as Fault[]).filter((fault) => allowed[fault]),
+    rulesOf(learner, _setup, narrate) {
+      const rules = decisionRunRules(learner, narrate);
+      return endsCalm ? rules : { ...rules, judge: () => null };
+    },
   };
 }
 

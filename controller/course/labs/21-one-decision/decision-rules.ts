@@ -4,10 +4,14 @@ import type { Json } from "../../../../device/json.ts";
 import { keyOf } from "../../../../device/node/exact-json.ts";
 import type { Body, Message, Node, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import type { Rules } from "../../play/rules.ts";
+import { listed } from "../../../base/words.ts";
+import type { Offer, Rules } from "../../play/rules.ts";
+import { unusedText } from "../../play/small-rules.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 import { substitutesOfNode } from "../../script/missing-globals.ts";
+import { narratorOfTrace } from "../../search/run-story.ts";
+import type { Narrate, RunRules } from "../../search/scenario.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { TracedMachine } from "../../trace/trace.ts";
 
@@ -61,8 +65,21 @@ export class Decisions {
   }
 }
 
-/** The rules of one run. */
+/** The rules of a run that is played by hand. */
 export function decisionRules(learner: Learner): Rules {
+  const { watch, ...rules } = decisionRunRules(learner, narratorOfTrace(learner));
+  return {
+    ...rules,
+    requestsAt: () => ["A", "B"].map(offerOf),
+    judge: watch,
+    allowsRepeats: true,
+    holdsOwnMessages: true,
+  };
+}
+
+/** The rules of a random run. Its judge demands a decision at each running node that was asked since its last start. */
+export function decisionRunRules(learner: Learner, narrate?: Narrate) {
+  const asked = new Set<string>();
   const decisions = new Decisions();
   const roles = new Map<string, NonNullable<TracedMachine["role"]>>();
   let problem: string | null = null;
@@ -72,12 +89,13 @@ export function decisionRules(learner: Learner): Rules {
     if (decision === null) return;
     problem ??= decision.problem;
     roles.set(id, { text: `decided ${decisionText(value)}`, look: problem === null ? "strong" : "wrong" });
-    learner.journal.recording?.tell(decision.text, [], learner.lineOf());
+    narrate?.({ text: decision.text, place: learner.lineOf() });
   });
   const startHost = hostOf(learnersProgram(learner, program));
   return {
     start(start) {
       decisions.start(start.id);
+      asked.delete(start.id);
       if (!decisions.byNode.has(start.id)) roles.delete(start.id);
       // The same seeds as in `DecisionRun`.
       const host = startHost({ ...start, seed: starts++ });
@@ -85,12 +103,13 @@ export function decisionRules(learner: Learner): Rules {
         if (input.message?.src === "client") {
           const { value } = input.message.body;
           decisions.proposed.add(value);
+          asked.add(start.id);
           if (!decisions.byNode.has(start.id)) roles.set(start.id, { text: `wants ${excerptOf(value)}` });
         }
         host.turn(input, (outcome) => {
           const isAttempt = input.message?.src === "client" && "messages" in outcome;
           const reuse = isAttempt ? decisions.attempt(start.id, outcome.messages) : null;
-          if (reuse !== null) learner.journal.recording?.tell(reuse);
+          if (reuse !== null) narrate?.({ text: reuse, place: null });
           done(outcome);
         });
       };
@@ -98,12 +117,19 @@ export function decisionRules(learner: Learner): Rules {
     },
     panelOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
     labelOf,
-    requestsAt: () =>
-      ["A", "B"].map((value) => ({ label: `propose ${value}`, client: "client", body: { type: "propose", value } })),
-    judge: () => problem,
-    allowsRepeats: true,
-    holdsOwnMessages: true,
-  };
+    requestsAt: (_node, run) => [offerOf(unusedText(run, "value"))],
+    watch: () => problem,
+    judge({ dead }) {
+      const stuck = [...asked].filter((id) => !dead.has(id) && !decisions.byNode.has(id));
+      return stuck.length === 0
+        ? null
+        : { problem: `The network is calm, but there is no decision at ${listed(stuck)}.`, stuck };
+    },
+  } satisfies RunRules;
+}
+
+function offerOf(value: string): Offer {
+  return { label: `propose ${value}`, client: "client", body: { type: "propose", value } };
 }
 
 /** The part of a panel that shows the first fields of a saved state. */

@@ -1,12 +1,13 @@
-/** Checks of a transfer that happens on all shards or on none: each fault at each point, then random mixtures. */
+/** Checks of a transfer that happens on all shards or on none: each fault at each point, then random runs. */
 
-import { createRandom, type Random } from "../../../../device/random.ts";
 import { count } from "../../../base/words.ts";
 import { type Check, type Failure, firstFailure } from "../../check.ts";
 import { neededOf } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import type { Learner } from "../../script/learner.ts";
-import { transferRules } from "./transfer-nodes.ts";
+import { withRandomRuns } from "../../search/random-runs.ts";
+import type { Scenario, Setup } from "../../search/scenario.ts";
+import { coordinatorId, transferRules, transferRunRules } from "./transfer-nodes.ts";
 import { type TransferPlan as Plan, playTransfer, type TransferStep as Step } from "./transfer-run.ts";
 
 type Ids = readonly string[];
@@ -64,8 +65,8 @@ export const votesCheck = checkOf(() =>
     return [[], ...shards.map((id) => [id]), shards].map((refusing) => ({ ids, refusing, steps: [] }));
   }),
 );
-export const networkCheck = faultCheck(network, [network], 200);
-export const crashCheck = faultCheck(crashes, [network, crashes], 900);
+export const networkCheck = faultCheck(network, ["lose", "repeat"], { early: 100, late: 1_000 });
+export const crashCheck = faultCheck(crashes, ["lose", "repeat", "restart"], { early: 300, late: 2_500 });
 
 /** Outlasts a node that counts its tries or its ticks, before and after the decision. */
 export const patienceCheck = checkOf(() => {
@@ -76,21 +77,32 @@ export const patienceCheck = checkOf(() => {
   return [...plansOf(restarts, [4, 1], 0), ...plansOf(cuts, [4, 1], 1_100), ...plansOf(lonelyShard, [4], 11_000)];
 }, "in a long case");
 
-function faultCheck(faults: Faults, mixed: readonly Faults[], randomRuns: number): Check {
-  const drawn = (seed: number | string) => drawPlan(createRandom(seed), mixed);
+function faultCheck(planned: Faults, faults: Scenario["faults"], runs: Scenario["runs"]): Check {
   // After five messages, usually one of two shards has the decision. A failure there is the easiest to understand.
   const points = [...new Set([5, ...upTo(12)])];
-  return {
-    ...checkOf(() => [
-      ...plansOf(faults, points, 2),
-      ...echoPlans(),
-      ...upTo(randomRuns).map((seed) => drawn(`fixed ${seed}`)),
-    ]),
-    trySeed(learner, seed) {
-      const failure = smallestFailure(learner, drawn(seed));
-      return failure && { ...failure, found: `a random run, seed ${seed}` };
-    },
+  const setupOf = (shards: number, refusing: Ids = []): Setup => {
+    return { ids: idsOf(shards), stepsMax: 20 * shards, requestsMax: 1, given: refusing };
   };
+  return withRandomRuns(
+    checkOf(() => [...plansOf(planned, points, 2), ...echoPlans()]),
+    {
+      runs,
+      setups: [
+        setupOf(2),
+        setupOf(2, ["n3"]),
+        setupOf(2),
+        setupOf(3),
+        setupOf(2),
+        setupOf(3, ["n2"]),
+        setupOf(1),
+        setupOf(4),
+      ],
+      faults,
+      isPrompt: ({ src, dest }) => src === dest,
+      opensAt: coordinatorId,
+      rulesOf: transferRunRules,
+    },
+  );
 }
 
 /** Each fault of three nodes, after each of these numbers of messages. */
@@ -109,20 +121,6 @@ function echoPlans(): readonly Plan[] {
     const steps = upTo(4 * ids.length).flatMap((): Step[] => [{ kind: "repeat" }, { kind: "release", node: "n1" }]);
     return [[], ids.slice(-1)].map((refusing) => ({ ids, refusing, steps }));
   });
-}
-
-function drawPlan(random: Random, mixed: readonly Faults[]): Plan {
-  const ids = idsOf(random.chance(1, 40) ? 12 : random.pick([2, 2, 2, 3, 3, 4]));
-  const steps = upTo(random.between(2, 9)).flatMap((): readonly Step[] => {
-    const node = random.chance(1, 3) ? "n1" : random.pick(ids);
-    const wait = random.chance(1, 2) ? waitOf(2) : ticks(random.between(1, 6));
-    const fault = random.pick(random.pick(mixed)(node, without(ids, node), wait));
-    const repair: Step[] = [{ kind: "heal" }, { kind: "release", node: random.pick(ids) }];
-    const all = [...next(random.between(0, ids.length + 1)), ...fault, ...repair];
-    // Without some of their steps, faults overlap.
-    return all.filter(() => random.chance(4, 5));
-  });
-  return { ids, refusing: random.chance(1, 4) ? [random.pick(ids.slice(1))] : [], steps };
 }
 
 function checkOf(createPlans: () => readonly Plan[], found?: string): Check {

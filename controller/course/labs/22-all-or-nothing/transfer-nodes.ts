@@ -7,6 +7,8 @@ import type { Problem } from "../../check.ts";
 import type { Rules } from "../../play/rules.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
+import { narratorOfTrace } from "../../search/run-story.ts";
+import type { Narrate, RunRules } from "../../search/scenario.ts";
 import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import type { Looks } from "../../trace/world-recording.ts";
@@ -92,21 +94,27 @@ export const transferLooks: Looks = {
   },
 };
 
-/** The rules of a run that is played by hand. `given` lists the shards whose accounts refuse. */
-export function transferRules(learner: Learner, { given }: Play): Rules {
-  const accounts = new Map<string, AccountState>();
+/** The rules of a run that is played by hand. */
+export function transferRules(learner: Learner, play: Play): Rules {
+  const { watch, ...rules } = transferRunRules(learner, play, narratorOfTrace(learner));
+  return { ...rules, judge: watch, allowsRepeats: true };
+}
+
+/** The rules of a random run. `given` lists the shards whose accounts refuse. */
+export function transferRunRules(learner: Learner, { ids, given }: Pick<Play, "ids" | "given">, narrate?: Narrate) {
+  const accounts = new Map<string, AccountState>(ids.slice(1).map((id) => [id, "untouched"]));
   const program = transferProgram(learner, Array.isArray(given) ? given : [], (id, state) => {
     accounts.set(id, state);
-    learner.journal.recording?.tell(`${id} ${deeds[state]}.`, [], learner.lineOf());
+    narrate?.({ text: `${id} ${deeds[state]}.`, place: learner.lineOf() });
   });
   return {
     ...transferLooks,
     start: hostOf(program),
     requestsAt: (node, { calls }) =>
       node === coordinatorId && calls.length === 0 ? [{ label: "begin the transfer", body: transferRequest }] : [],
-    judge: () => splitOf(accounts),
-    allowsRepeats: true,
-  };
+    watch: () => splitOf(accounts),
+    judge: () => unfinishedOf(accounts, false),
+  } satisfies RunRules;
 }
 
 type Accounts = ReadonlyMap<string, AccountState>;

@@ -2,7 +2,7 @@ import { signal } from "@preact/signals-core";
 import { beforeEach, expect, test } from "vitest";
 import type { Facts } from "../../../course/check.ts";
 import type { CheckName } from "../../../course/labs/checks.ts";
-import { gradeAfterSeeds, type Result } from "../../../course/session.ts";
+import type { Result } from "../../../course/session.ts";
 import type { Findings } from "../../../course/steps/finding.ts";
 import { failureAt } from "../../../course/steps/findings.fixture.ts";
 import { readTabLabs } from "../../lab-files.ts";
@@ -21,8 +21,11 @@ function openLab() {
     guide.follow(result);
   };
   /** The present code fails a check, and its steps are missing from `open` on. */
-  const fail = (check: CheckName, open: string, problem = "", others: Findings = {}, facts: Facts = {}): void =>
-    show(gradeAfterSeeds(lab, { ...failureAt(lab.instructions, check, open, problem, others), facts }));
+  const fail = (check: CheckName, open: string, problem = "", others: Findings = {}, facts: Facts = {}): void => {
+    const ran = lab.checks.slice(0, 1 + lab.checks.findIndex((each) => each.check === check));
+    const results = ran.map((each) => ({ check: each.check, isPassed: each.check !== check, summary: "" }));
+    show({ results, failure: { ...failureAt(lab.instructions, check, open, problem, others), facts } });
+  };
   const type = (...verdict: Parameters<typeof fail>): void => {
     work.source += ".";
     fail(...verdict);

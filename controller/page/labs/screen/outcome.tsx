@@ -1,7 +1,6 @@
 /** What the learner's code does: the diagnosis, the run, and the details of the grade. */
 
 import { useErrorBoundary, useState } from "preact/hooks";
-import { count } from "../../../base/words.ts";
 import type { Grade } from "../../../course/grade.ts";
 import { type Cursor, hasNodes, noTrace, useCursor } from "../../run/cursor.ts";
 import { RunPanes } from "../../run/run-panes.tsx";
@@ -31,7 +30,7 @@ export function Outcome({ attempt, guide, editor }: OutcomeProps) {
 
   const isFull = hasNodes(cursor.trace);
   const isGraded = !isFaulty && attempt.mistake === null && !player.isTakenOver.value && !attempt.isRunAhead;
-  const [grade, seeds] = [attempt.grade.value, attempt.seeds.value];
+  const grade = attempt.grade.value;
   const go = (to: number): void => {
     setOpen(false);
     cursor.go(to);
@@ -40,7 +39,7 @@ export function Outcome({ attempt, guide, editor }: OutcomeProps) {
   const details = isGraded && grade !== null && player.trace.value !== undefined && (
     // biome-ignore lint/a11y/noNoninteractiveTabindex: the keyboard must be able to scroll it.
     <section class="run-details" aria-label="Details" tabIndex={0}>
-      <Details attempt={attempt} grade={grade} seeds={seeds} cursor={{ ...cursor, go }} />
+      <Details attempt={attempt} grade={grade} cursor={{ ...cursor, go }} />
     </section>
   );
   const more = isFull && (
@@ -63,12 +62,10 @@ export function Outcome({ attempt, guide, editor }: OutcomeProps) {
 type DetailsProps = {
   readonly attempt: Attempt;
   readonly grade: Grade;
-  /** The larger random cases that the code has passed as well. */
-  readonly seeds: number;
   readonly cursor: Cursor;
 };
 
-function Details({ attempt: { lab }, grade: { results, failure }, seeds, cursor }: DetailsProps) {
+function Details({ attempt: { lab }, grade: { results, failure }, cursor }: DetailsProps) {
   if (failure !== null) {
     return (
       <>
@@ -88,7 +85,6 @@ function Details({ attempt: { lab }, grade: { results, failure }, seeds, cursor 
             {lab.checks.find((each) => each.check === check)?.name}: {summary}
           </li>
         ))}
-        {seeds > 0 && <li>It also holds in {count(seeds, "larger random case")}.</li>}
       </ul>
       <Figures figures={results.flatMap(({ figures = [] }) => figures)} />
       <details>

@@ -1,4 +1,4 @@
-// fails: reliable, hint: 1
+// fails: best-effort, hint: 1
 import type { Handlers, Node } from "adrift-raft/node";
 
 export default function tell({ id, ids, send }: Node, deliver: (message: string) => void): Handlers {

@@ -1,0 +1,295 @@
+/**
+ * A run in which nothing happens without a step: each message waits, and so does each timer. After the last step the network
+ * is calm, and the nodes must finish their work.
+ */
+
+import type { Body, Message } from "../../../device/node/index.ts";
+import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
+import { problemOf, type SmallRun } from "../../../sim/nodes/surprises.ts";
+import type { Problem } from "../check.ts";
+import { beat } from "../judge/pulse.ts";
+import { HandClock } from "../play/hand-clock.ts";
+import type { PlayedCall, PlayedRun } from "../play/rules.ts";
+import type { RunStory } from "./run-story.ts";
+import type { RunRules, Scenario, Setup } from "./scenario.ts";
+
+/** A step that is impossible has no effect. So any step can be left out, and what remains is a run that the task allows. */
+export type Step =
+  | MessageStep
+  /** `offer` is an index into the requests that are possible at the node. */
+  | { readonly kind: "request"; readonly node: string; readonly offer: number }
+  /** `mute` loses all messages of the node that are on their way. */
+  | { readonly kind: "timer" | "restart" | "die" | "mute"; readonly node: string }
+  | { readonly kind: "wait"; readonly ms: number };
+
+/** `age` counts the later messages of this type from `from` to `node`, among those to which the step could apply. */
+export type MessageStep = {
+  readonly kind: "deliver" | "lose" | "repeat";
+  readonly from: string;
+  readonly node: string;
+  readonly type: string;
+  readonly age: number;
+};
+
+const durationUs = { step: 1_000, prompt: 10 };
+/** Each node's wall clock is this far ahead of the previous node's, so that no program passes by comparing them. */
+const clockStepMs = 60_000;
+/** No step ends a longer timer, so that a pause that keeps growing still ends before the clocks overflow. */
+const timerUsMax = 25 * 3_600_000_000;
+const horizonUs = 2 ** 52;
+/** Nodes that exchange more prompt messages after one step never stop. */
+const promptMax = 5_000;
+
+/** One run. It stops at the first problem that `watch` finds, and when a node throws. */
+export class FreeRun implements PlayedRun {
+  readonly ids: readonly string[];
+  readonly world: NodeWorld;
+  readonly calls: PlayedCall[] = [];
+  /** The messages on their way, in the order of sending. */
+  waiting: Flight[] = [];
+  /** Set if the nodes were still sending when the run was ended. */
+  isStorm = false;
+  readonly #scenario: Scenario;
+  readonly #rules: RunRules;
+  readonly #story: RunStory | undefined;
+  readonly #clocks: ReadonlyMap<string, HandClock>;
+  /** The messages that have arrived, if they can be repeated. */
+  readonly #arrived: Flight[] = [];
+  readonly #prompt: Flight[] = [];
+  /** A dead node keeps its last view. */
+  readonly #views = new Map<string, Body>();
+  readonly #dead = new Set<string>();
+  #problem: Problem | null = null;
+  #turns = 0;
+
+  constructor(scenario: Scenario, setup: Setup, rules: RunRules, seed: number, story?: RunStory) {
+    const { ids } = setup;
+    this.ids = ids;
+    this.#scenario = scenario;
+    this.#rules = rules;
+    this.#story = story;
+    this.#clocks = new Map(ids.map((id, place) => [id, new HandClock(place * clockStepMs)]));
+    this.world = new NodeWorld({
+      ids,
+      seed,
+      witness: story?.recording,
+      holdsOwnMessages: true,
+      start: (start) => this.#clockOf(start.id).drive(rules.start(start), () => undefined),
+      onOutput: (_node, message) => this.#noteAnswer(message),
+      onSent: (_node, flights) => {
+        for (const flight of flights)
+          (scenario.isPrompt?.(flight.message, setup) ? this.#prompt : this.waiting).push(flight);
+      },
+    });
+    for (const [place, id] of ids.entries()) this.world.clockOf(id).jumpWall(place * clockStepMs * 1_000);
+    this.#finishTurns();
+    if (scenario.opensAt !== undefined) this.take({ kind: "request", node: scenario.opensAt, offer: 0 });
+  }
+
+  get isOver(): boolean {
+    return this.#problem !== null || this.world.hasFailed || this.isStorm;
+  }
+
+  get isSettled(): boolean {
+    return this.waiting.length === 0 && this.#nextTimerUs() > horizonUs;
+  }
+
+  get skewed(): readonly string[] {
+    return this.ids.filter((id) => this.#clockOf(id).isSkewed);
+  }
+
+  /** The messages to which a step of this kind can apply. */
+  messagesFor(kind: MessageStep["kind"]): readonly Flight[] {
+    if (kind === "repeat") return this.#arrived;
+    return kind === "deliver" ? this.waiting : this.waiting.filter(({ by }) => this.#mayLose(by));
+  }
+
+  /** The step that applies to this message. */
+  stepFor(kind: MessageStep["kind"], flight: Flight): MessageStep {
+    const { by: from, message } = flight;
+    const step = { kind, from, node: message.dest, type: message.body.type ?? "", age: 0 };
+    return { ...step, age: this.#messagesLike(step).toReversed().indexOf(flight) };
+  }
+
+  /** How many different requests a client can make at a node now. */
+  offersAt(node: string): number {
+    return this.#dead.has(node) ? 0 : this.#rules.requestsAt(node, this).length;
+  }
+
+  /** Whether the task allows this now, and it would have an effect. */
+  allows(kind: "timer" | "restart" | "die" | "mute", node: string): boolean {
+    const { faults, restarting = this.ids } = this.#scenario;
+    if (kind === "mute") return this.#mayLose(node) && this.waiting.some(({ by }) => by === node);
+    if (this.#dead.has(node)) return false;
+    if (kind === "timer") return this.#clockOf(node).dueUs - this.world.nowUs <= timerUsMax;
+    if (!faults.includes(kind)) return false;
+    return kind === "restart" ? restarting.includes(node) : 2 * (this.#dead.size + 1) < this.ids.length;
+  }
+
+  take(step: Step): void {
+    if (this.isOver) return;
+    this.#pass(step.kind === "wait" ? step.ms * 1_000 : durationUs.step);
+    if (step.kind === "wait") this.#story?.waited(step.ms);
+    else if (step.kind === "request") this.#request(step.node, step.offer);
+    else if ("from" in step) this.#move(step);
+    else if (this.allows(step.kind, step.node)) this.#act(step.kind, step.node);
+  }
+
+  /**
+   * Lets all messages arrive within 1 ms and all timers end, until the judge is satisfied. Returns what is still wrong after
+   * `turnsMax` turns, or when nothing more can happen.
+   */
+  end(turnsMax: number): Problem | null {
+    if (!this.isOver) this.#story?.calmed(this.waiting.length > 0);
+    const beganUs = this.world.nowUs;
+    this.#turns = 0;
+    // A forgotten timer may still do harm, so a few end even if the work is done.
+    this.#runCalm(50 + 2 * this.ids.length * this.waiting.length, this.ids.length, null);
+    for (;;) {
+      const problem = this.#problem ?? problemOf(this.#summary(), this.#rules.judge);
+      if (problem === null || this.isOver || this.isSettled) return problem;
+      if (this.#turns >= turnsMax) {
+        this.isStorm = this.waiting.length > turnsMax;
+        return problem;
+      }
+      // Later on, timers may be late, so that a short one cannot use up the turns before a long one ends.
+      this.#runCalm(2 * this.#turns + 1, Number.POSITIVE_INFINITY, 4 * this.#turns > turnsMax ? beganUs : null);
+    }
+  }
+
+  /** Runs up to this number of turns since the calm began, and ends timers at `timeoutsMax` moments at most. */
+  #runCalm(turns: number, timeoutsMax: number, lateSinceUs: number | null): void {
+    for (let timeouts = 0; this.#turns < turns && !this.isOver && !this.isSettled; ) {
+      const { nowUs } = this.world;
+      const due = this.waiting;
+      this.waiting = [];
+      if (due.length === 0 && timeouts++ === timeoutsMax) return;
+      const latenessUs = lateSinceUs === null ? 0 : Math.floor((nowUs - lateSinceUs) / 200);
+      const pauseUs =
+        due.length > 0 ? 0 : Math.min(Math.max(this.#nextTimerUs() - nowUs, latenessUs), horizonUs - nowUs);
+      this.#pass(Math.max(pauseUs, durationUs.step));
+      for (const flight of due) this.#deliver(flight);
+      for (const id of this.ids)
+        if (this.#clockOf(id).dueUs <= this.world.nowUs && !this.isOver) this.#act("timer", id);
+    }
+  }
+
+  #request(node: string, index: number): void {
+    const offer = this.#dead.has(node) ? undefined : this.#rules.requestsAt(node, this)[index];
+    if (offer === undefined) return;
+    const { body, client = `c${this.calls.length + 1}` } = offer;
+    const { world } = this;
+    this.calls.push({
+      client,
+      node,
+      body,
+      view: this.#look(node),
+      sentUs: world.nowUs,
+      answer: null,
+      answeredUs: null,
+    });
+    this.#story?.requested(node, offer);
+    this.#deliver(world.depart({ src: client, dest: node, body }, client));
+  }
+
+  #move(step: MessageStep): void {
+    const alike = this.#messagesLike(step);
+    const flight = alike.at(-1 - step.age) ?? alike[0];
+    if (flight === undefined) return;
+    if (step.kind === "lose") {
+      this.#lose([flight]);
+      return;
+    }
+    const isCopy = step.kind === "repeat";
+    if (!isCopy) this.waiting.splice(this.waiting.indexOf(flight), 1);
+    if (!isCopy && this.#scenario.faults.includes("repeat")) this.#arrived.push(flight);
+    if (!this.#dead.has(step.node)) this.#story?.received(flight.message, isCopy);
+    this.#deliver(isCopy ? this.world.depart(flight.message, flight.by) : flight);
+  }
+
+  #act(kind: "timer" | "restart" | "die" | "mute", node: string): void {
+    const { world } = this;
+    if (kind === "mute") {
+      this.#lose(this.waiting.filter(({ by }) => by === node));
+      return;
+    }
+    this.#story?.acted(kind, node);
+    if (kind === "die") {
+      this.#look(node);
+      this.#dead.add(node);
+    }
+    if (kind === "timer") world.wake(node);
+    else world.crash(node);
+    if (kind === "restart") world.start(node);
+    this.#finishTurns();
+  }
+
+  #lose(flights: readonly Flight[]): void {
+    this.waiting = this.waiting.filter((flight) => !flights.includes(flight));
+    for (const flight of flights) flight.lost = this.#dead.has(flight.by) ? "dying sender" : "noise";
+    this.#story?.lost(flights);
+  }
+
+  #deliver(flight: Flight): void {
+    if (this.isOver) return;
+    this.world.deliver(flight);
+    this.#finishTurns();
+  }
+
+  /** Completes the turn that has begun, and those of the prompt messages that it causes. */
+  #finishTurns(): void {
+    for (let passed = 0; ; passed += 1) {
+      beat();
+      this.#turns += 1;
+      this.world.runUntilQuiet();
+      this.#story?.catchUp(this.calls, (id) => this.#look(id));
+      this.#problem ??= this.#rules.watch?.(this) ?? null;
+      this.isStorm ||= passed === promptMax;
+      const flight = this.#prompt.shift();
+      if (flight === undefined || this.isOver) return;
+      this.#pass(durationUs.prompt);
+      this.world.deliver(flight);
+    }
+  }
+
+  #noteAnswer({ dest, body }: Message): void {
+    if (body.in_reply_to === undefined) return;
+    const call = this.calls.findLast((each) => each.client === dest && each.body.msg_id === body.in_reply_to);
+    if (call?.answer === null) Object.assign(call, { answer: body, answeredUs: this.world.nowUs });
+  }
+
+  #summary(): SmallRun {
+    for (const id of this.ids) this.#look(id);
+    const { calls, world, isStorm: isEndless } = this;
+    return { surprises: [], places: [], calls, views: this.#views, dead: this.#dead, log: world.log, isEndless };
+  }
+
+  #look(id: string): Body {
+    const { view } = this.#rules;
+    if (!this.#dead.has(id)) this.#views.set(id, (view && this.world.peek(id, view)) ?? {});
+    return this.#views.get(id) ?? {};
+  }
+
+  #messagesLike({ kind, from, node, type }: MessageStep): readonly Flight[] {
+    const isLike = ({ by, message }: Flight) => by === from && message.dest === node && message.body.type === type;
+    return this.messagesFor(kind).filter(isLike);
+  }
+
+  #mayLose(sender: string): boolean {
+    return this.#scenario.faults.includes("lose") || this.#dead.has(sender);
+  }
+
+  #nextTimerUs(): number {
+    return Math.min(...this.ids.map((id) => this.#clockOf(id).dueUs));
+  }
+
+  #pass(us: number): void {
+    this.world.runUntil(this.world.nowUs + us);
+  }
+
+  #clockOf(node: string): HandClock {
+    const clock = this.#clocks.get(node);
+    if (clock === undefined) throw new RangeError(`There is no node ${node}.`);
+    return clock;
+  }
+}
