@@ -28,7 +28,7 @@ export function registerCheck(promise: RegisterPromise): Check {
     cases: cases[promise],
     longCases: promise === "atomic" ? [slowCopies, contestedRead, shortcuts] : [unusualTexts],
     random: {
-      runs: { early: 0, late: promise === "atomic" ? 1_000 : 100 },
+      runs: { early: 0, late: promise === "atomic" ? 1_000 : 300 },
       setups: [
         { ids: registerCase.ids, stepsMax: 250, requestsMax: 60, given: "prompt answers" },
         { ids: registerCase.ids, stepsMax: 150, requestsMax: 30 },
