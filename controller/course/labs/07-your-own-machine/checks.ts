@@ -62,7 +62,8 @@ export function machineCheck(start: Start): Check {
     },
     repeat: (learner, again) => failureOf(learner, start, again as BankCase, "the same case as before"),
   };
-  return withLongCases(small, [manyAccounts(start), ...(start === "empty" ? [similarAccounts, manyPayments] : [])]);
+  const further = start === "empty" ? [similarAccounts, manyPayments] : [inexactAmounts(start)];
+  return withLongCases(small, [manyAccounts(start), ...further]);
 }
 
 /** All short lists of payments, then a few in each variation, with the snapshot at every place. */
@@ -101,6 +102,32 @@ function depositsInTurn(
         board.apply(deposit, index);
         const problem = bank.problemOf(deposit, board);
         if (problem !== null) return findingOf(problem, [sentenceOf(count(index, "time"))]);
+      }
+      return null;
+    },
+  };
+}
+
+/** Floats round such sums, and a bank may round in any way. So n2 only has to answer as n1 does when the account is emptied. */
+function inexactAmounts(start: Start): LongCase {
+  const cents = [1, 10, 20, 30, 70, 1_999];
+  const pairs = cents.flatMap((one) => [...cents, ...cents.map((each) => -each)].map((other) => [one, other] as const));
+  return {
+    sizes: [pairs.length],
+    run(learner) {
+      for (const [one, other] of pairs.filter(([one, other]) => one + other > 0)) {
+        const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
+        const paid = [one, other].map((amount) => ({ account: "Ada", amount: amount / 100 }));
+        for (const [place, payment] of paid.entries()) first.apply(payment, place + 1);
+        second.restore(snapshotOf(first, start));
+        const rest = { account: "Ada", amount: -(one + other) / 100 };
+        const [answer, otherAnswer] = [first, second].map((board) => textOf(board.apply(rest, 3)));
+        if (answer === otherAnswer) continue;
+        return findingOf(differs, [
+          ...paid.map((payment) => `${deedOf(payment)}.`),
+          "n1 takes a snapshot, and n2 starts with it.",
+          `${deedOf(rest)}. n1 answers: ${answer}. n2 answers: ${otherAnswer}.`,
+        ]);
       }
       return null;
     },

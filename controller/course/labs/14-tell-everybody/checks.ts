@@ -174,7 +174,7 @@ function relay(promise: BroadcastPromise): LongCase {
       endDelays(run, dies ? ids.slice(hops) : ids, 1);
       return run.finding(broadcastJudge(promise), [
         `There are ${ids.length} nodes. A person at n1 writes "A".`,
-        `"A" goes from n1 to n2, from n2 to n3, and so on up to n${slow.length + 1}. The other copies on this way are late.`,
+        `"A" goes from n1 to n${slow.length + 1}, from each node to the next. The other copies on this way are late.`,
         dies ? `n1 to n${hops} die, and their late copies are lost.` : "The late copies arrive.",
       ]);
     },

@@ -44,8 +44,10 @@ export const plots = [
   "a prepares axb, a reaches b, c prepares xcy, c offers cy, a prepares axb, a offers ax, a collects b, c wins bcy",
   "a prepares axb, a offers b, c prepares xcy, c offers cy, a prepares axb, a offers ax, c wins bcy",
   "a prepares axb, a offers b, c prepares xcy, c offers cy, a wins axb, c wins bcy",
-  // A ballot has one value, despite a late promise, a second client or a restart.
+  // A ballot has one value, despite a late promise, a timer, a second client or a restart.
   "a prepares axb, a offers a, c prepares bcy, c offers b, c reminds a, c offers cy, a wins axb",
+  "a prepares axb, a offers a, c prepares bcy, c offers c, c reminds a, c asks, c offers by, a wins axc",
+  "a prepares axb, a offers a, c prepares bcy, c offers b, c reminds a, c asks, c offers cy, a wins axb",
   "a prepares axb, a reaches axb, a proposes, a collects axb, c wins bcy",
   "a prepares bcy, a offers b, a restarts, a wins axcy, c wins bcy",
   "a prepares bcy, a reaches bcy, a restarts, a asks, a replays bcy, a offers ax, c wins bcy",
