@@ -22,6 +22,8 @@ export type Grade = {
   /** The checks that ran, in order, with their results. Only the last one can have failed. */
   readonly results: readonly CheckResult[];
   readonly failure: LabFailure | null;
+  /** The failure is that of an earlier version's case, which a teacher's grading may lack. So it is no verdict. */
+  readonly isRepeated?: boolean;
 };
 
 /** The result of one check. */
@@ -43,7 +45,7 @@ export type EarlierFailure = { readonly check: CheckName; readonly again: Json }
 /** The checks that a judge has. */
 export type Checks = { readonly [Name in CheckName]?: Check };
 
-/** Grades code. Replays `earlier` first: if it still fails, as is likely, its check can skip the search. */
+/** Grades code. Replays `earlier` first: if it still fails, as is likely, that is the result, and no check searches. */
 export function grade(
   checks: Checks,
   bundle: Bundle,
@@ -77,12 +79,13 @@ function runChecks(
 ): Grade {
   const repeated =
     earlier && names.includes(earlier.check) ? checkOf(checks, earlier.check).repeat(learner, earlier.again) : null;
+  if (earlier !== null && repeated !== null) {
+    const results = [{ check: earlier.check, isPassed: false, summary: repeated.found }];
+    return { results, failure: labFailureOf(checks, learner, earlier.check, repeated), isRepeated: true };
+  }
   const results: CheckResult[] = [];
   for (const check of names) {
-    const { failure, ...found }: Outcome =
-      repeated !== null && check === earlier?.check
-        ? { summary: repeated.found, failure: repeated }
-        : search(checkOf(checks, check), learner);
+    const { failure, ...found } = search(checkOf(checks, check), learner);
     results.push({ check, isPassed: failure === null, ...found });
     if (failure !== null) return { results, failure: labFailureOf(checks, learner, check, failure) };
   }

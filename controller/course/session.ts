@@ -3,7 +3,7 @@
 import type { CheckResult, EarlierFailure, Grade, LabFailure } from "./grade.ts";
 import { type Hint, hintsFor } from "./hint.ts";
 import type { AnswerTo, Job } from "./judge/jobs.ts";
-import type { LabCheck, LabDescription } from "./lab.ts";
+import type { LabDescription } from "./lab.ts";
 import type { CheckName } from "./labs/checks.ts";
 import type { Bundle, Mistake } from "./script/learner.ts";
 import type { Instruction } from "./steps/instruction.ts";
@@ -39,8 +39,8 @@ export type Follower = {
   /** Whether the result is no longer wanted. */
   isCancelled(): boolean;
   /**
-   * If present, the check that failed last time runs first. If it still fails, this receives that failure while the checks
-   * before it are running. The final result has their ticks, or the failure of one of them.
+   * The check that failed last time runs first. If it still fails, this receives that failure while the others are running.
+   * The final result has the ticks before it, or replaces it.
    */
   readonly onEarlyFailure?: (grade: Grade) => void;
 };
@@ -74,21 +74,15 @@ export class LabSession {
   async grade(follower: Follower): Promise<Result> {
     const code = await this.#desk.bundle();
     if ("problem" in code) return code;
-    const { earlier } = this.#desk.progress;
-    const ask = async (checks: readonly CheckName[]) =>
-      await this.#withFindings(await this.#judge.ask({ kind: "grade", bundle: code, checks, earlier }), code);
-    const isInStages = this.#lab.checks.some(({ stage }) => stage !== undefined);
-    const isReordered = earlier !== null && follower.onEarlyFailure !== undefined;
-    let result = await (isInStages || isReordered
-      ? gradeStages(this.#lab, earlier, (check) => ask([check]), follower)
-      : ask(this.#checks));
-    if ("results" in result && result.failure === null && !follower.isCancelled()) {
-      follower.onProgress("random runs");
-      const job = { kind: "seeds", bundle: code, passed: result.results, round: 0 } as const;
-      result = await this.#withFindings(await this.#judge.ask(job), code);
-    }
-    // A cancelled grading may lack its random runs, so it has not passed.
-    if (follower.isCancelled()) return interrupted;
+    const ask = async (job: Job & { readonly kind: "grade" | "seeds" }) =>
+      await this.#withFindings(await this.#judge.ask(job), code);
+    const result = await gradeStages(
+      this.#lab,
+      this.#desk.progress.earlier,
+      (check, earlier) => ask({ kind: "grade", bundle: code, checks: [check], earlier }),
+      follower,
+      (passed) => ask({ kind: "seeds", bundle: code, passed, round: 0 }),
+    );
     if ("results" in result) this.#desk.progress = progressAfter(result.failure);
     return result;
   }
@@ -126,10 +120,6 @@ export class LabSession {
     if (answer === null || "problem" in answer) return found;
     return { ...found, failure: { ...failure, findings: answer.findings } };
   }
-
-  get #checks() {
-    return this.#lab.checks.map(({ check }) => check);
-  }
 }
 
 /** What to keep of a grade. */
@@ -137,37 +127,47 @@ export function progressAfter(failure: LabFailure | null): Progress {
   return { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
 }
 
-/** Grades one check at a time. The result ends with the first check that fails, whichever has run first. */
+/**
+ * Grades one check at a time. The result ends with the first check that fails, whichever has run first. Which one that is
+ * depends on the code alone: the case of `earlier` is only shown sooner, and in place of another failure of its check.
+ *
+ * @param gradeLate Runs when all checks have passed.
+ */
 export async function gradeStages(
   lab: LabDescription,
   earlier: EarlierFailure | null,
-  gradeStage: (check: CheckName) => Promise<Result>,
+  gradeStage: (check: CheckName, earlier: EarlierFailure | null) => Promise<Result>,
   follower: Follower,
+  gradeLate?: (passed: readonly CheckResult[]) => Promise<Result>,
 ): Promise<Result> {
-  const { onEarlyFailure } = follower;
-  const run = async ({ check, name }: LabCheck): Promise<Result> => {
+  const run = async (name: string, job: () => Promise<Result>): Promise<Result> => {
+    if (follower.isCancelled()) return interrupted;
     follower.onProgress(name);
-    const result = await gradeStage(check);
+    const result = await job();
     return follower.isCancelled() ? interrupted : result;
   };
-  const suspect = onEarlyFailure && lab.checks.find(({ check }) => check === earlier?.check);
-  const early = suspect && (await run(suspect));
-  if (early !== undefined && "problem" in early) return early;
-  const timer = setTimeout(() => {
-    if (early?.failure && !follower.isCancelled()) onEarlyFailure?.(early);
-  }, earlyFailureDelayMs);
-  try {
+  const suspect = lab.checks.find(({ check }) => check === earlier?.check);
+  const first = suspect && (await run(suspect.name, () => gradeStage(suspect.check, earlier)));
+  const early = first === undefined || "problem" in first ? null : first;
+
+  async function verdict(): Promise<Result> {
     const results: CheckResult[] = [];
-    for (const check of lab.checks) {
-      const result = check === suspect && early !== undefined ? early : await run(check);
+    for (const { check, name } of lab.checks) {
+      const isKnown = early !== null && check === suspect?.check && early.isRepeated !== true;
+      const result = isKnown ? early : await run(name, () => gradeStage(check, null));
       if ("problem" in result) return result;
       results.push(...result.results);
       if (result.failure !== null) return { results, failure: result.failure };
     }
-    return { results, failure: null };
-  } finally {
-    clearTimeout(timer);
+    return gradeLate === undefined ? { results, failure: null } : run("random runs", () => gradeLate(results));
   }
+
+  const showEarly = () => early?.failure && !follower.isCancelled() && follower.onEarlyFailure?.(early);
+  // No ticks are missing before the first check.
+  const timer = setTimeout(showEarly, suspect === lab.checks[0] ? 0 : earlyFailureDelayMs);
+  const result = await verdict().finally(() => clearTimeout(timer));
+  if ("problem" in result || !early?.failure || early.failure.check !== result.failure?.check) return result;
+  return { results: [...result.results.slice(0, -1), ...early.results], failure: early.failure };
 }
 
 /** The failure of a result; `null` if the code has passed or does not run. */

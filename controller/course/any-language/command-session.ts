@@ -12,7 +12,7 @@ import type { ReportedRun } from "../../tester/report/figures.ts";
 import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import { executeTest } from "../../tester/test.ts";
-import type { LabFailure } from "../grade.ts";
+import type { EarlierFailure, LabFailure } from "../grade.ts";
 import { type Hint, hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";
 import { stageOf, stageOutcome } from "../labs/19-your-own-raft/checks.ts";
@@ -65,10 +65,9 @@ export class CommandSession implements Session {
   }
 
   async grade(follower: Follower): Promise<Result> {
-    const { earlier } = this.#workspace.progress;
     this.#command = null;
-    const gradeOne = (check: CheckName) => this.#gradeStage(check, follower);
-    const result = await gradeStages(this.#lab, earlier, gradeOne, follower);
+    const gradeOne = (check: CheckName, earlier: EarlierFailure | null) => this.#gradeStage(check, earlier, follower);
+    const result = await gradeStages(this.#lab, this.#workspace.progress.earlier, gradeOne, follower);
     if ("results" in result) this.#workspace.progress = progressAfter(result.failure);
     return result;
   }
@@ -79,15 +78,16 @@ export class CommandSession implements Session {
     return hints.map(({ name, text }) => ({ name, text: wordedFor(failure.facts?.library, text) }));
   }
 
-  async #gradeStage(check: CheckName, follower: Follower): Promise<Result> {
+  async #gradeStage(check: CheckName, earlier: EarlierFailure | null, follower: Follower): Promise<Result> {
     const folder = this.#workspace.path;
-    const stored = caseSchema.safeParse(this.#workspace.progress.earlier?.again).data;
+    const stored = caseSchema.safeParse(earlier?.again).data;
     const cases = { ...usualCases, earlier: stored?.stage === stageOf(check) ? stored : undefined };
     try {
       if (this.#command === null && this.#workspace.isInGo)
         follower.onProgress("that it builds (the first build takes a minute)");
       this.#command ??= findCommand(undefined, this.#words, folder);
-      return (await gradeCommand({ command: this.#command, folder, path: folder }, check, cases, follower)).result;
+      const { result } = await gradeCommand({ command: this.#command, folder, path: folder }, check, cases, follower);
+      return "problem" in result ? result : { ...result, isRepeated: stored !== undefined && result.failure !== null };
     } catch (error) {
       if (error instanceof BuildFailure) return compileMistake(error);
       if (!(error instanceof UserError)) throw error;

@@ -6,7 +6,6 @@ import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { type Grade, grade, trySeeds } from "../grade.ts";
 import { allChecks } from "../labs/checks.ts";
 import { traceOf, traceOfPlay } from "../scenes/tracing.ts";
-import { loadLearner } from "../script/learner.ts";
 import { FreeRun } from "./free-run.ts";
 import type { Fault, RunRules, Scenario } from "./scenario.ts";
 import { playAtRandom } from "./scheduler.ts";
@@ -119,13 +118,10 @@ test("given a failing run, then its moves show the same problem when they are pl
   expect(played?.skipped).toBeUndefined();
 });
 
-test("given the steps of an earlier failure, then they count only if their own run still fails", () => {
+test("given the steps of an earlier failure, then they are repeated, but are no verdict", () => {
   const { again } = randomFailure();
-  const learner = loadLearner(forgetful);
-  const passing = [1, 2, 3, 4, 5, 6, 7, 8, 9].find((seed) => allChecks.restarts.trySeed?.(learner, seed) === null);
   expect(grade(allChecks, forgetful, ["restarts"], { check: "restarts", again })).toMatchObject({
     failure: { found: "the same case as before" },
+    isRepeated: true,
   });
-  expect(passing).toBeDefined();
-  expect(allChecks.restarts.repeat(learner, { ...Object(again), randomRun: passing })).toBeNull();
 });

@@ -40,13 +40,6 @@ export function withRandomRuns(check: Check, scenario: Scenario): Check & Requir
     return run.end(turns * run.ids.length);
   }
 
-  /** The steps of a run, if it fails. */
-  function failingSteps(learner: Learner, number: number): readonly Step[] | null {
-    const run = begin(learner, number);
-    const steps = playAtRandom(run, setupOf(number), createRandom(`steps ${number}`));
-    return replay(run, [], patience.verdict) === null ? null : steps;
-  }
-
   function show(learner: Learner, again: Again, found: string): Failure | null {
     const { randomRun: number, steps, turns } = again;
     const story = new RunStory(learner, scenario, setupOf(number), number);
@@ -64,8 +57,9 @@ export function withRandomRuns(check: Check, scenario: Scenario): Check & Requir
   }
 
   function trySeed(learner: Learner, number: number): Failure | null {
-    const all = failingSteps(learner, number);
-    if (all === null) return null;
+    const run = begin(learner, number);
+    const all = playAtRandom(run, setupOf(number), createRandom(`steps ${number}`));
+    if (replay(run, [], patience.verdict) === null) return null;
     const steps = neededOf(all, (fewer) => replay(begin(learner, number), fewer, patience.shrinking) !== null);
     const found = `found in the ${ordinal(number)} random run`;
     // The shorter run may have failed only for lack of patience.
@@ -83,9 +77,8 @@ export function withRandomRuns(check: Check, scenario: Scenario): Check & Requir
       if (!isRandomRun(again)) return check.repeat(learner, again);
       const { randomRun: number, steps } = again;
       const found = "the same case as before";
-      if (learner.tracedLines !== undefined) return show(learner, again, found);
-      // The steps were shortened for other code. They count only if the search would fail this code too.
-      return failingSteps(learner, number) && failureOf(learner, number, steps, found);
+      // Other code may need more patience than that for which the steps were shortened.
+      return learner.tracedLines === undefined ? failureOf(learner, number, steps, found) : show(learner, again, found);
     },
     runAgain: (learner, again) =>
       isRandomRun(again) ? show(learner, again, "") : (check.runAgain ?? check.repeat)(learner, again),

@@ -174,7 +174,7 @@ class Loop {
       },
       onEarlyFailure: (grade) => {
         early = grade;
-        this.#show(grade, page.paint("dim", "The checks before this one are still running.\n"));
+        this.#show(grade, page.paint("dim", "The other checks are still running.\n"));
       },
     });
     const ended = Promise.allSettled([grading]).then(() => {
