@@ -11,7 +11,6 @@ import type { WorldRecording } from "../trace/world-recording.ts";
 import { type Finding, findingOf, yearMs } from "./long-case.ts";
 import { worldRecordingOf } from "./tracing.ts";
 
-const minuteUs = 60_000_000;
 const yearUs = yearMs * 1_000;
 
 /** After a year of silence, a node that multiplies its pauses may take several more until its next try. */
@@ -103,13 +102,6 @@ export class ScriptedRun {
     this.settle();
   }
 
-  /** Loses the late messages. Returns whether there were any. */
-  loseLate(): boolean {
-    const lost = this.#late.splice(0);
-    for (const flight of lost) flight.lost = "noise";
-    return lost.length > 0;
-  }
-
   /** Ends a node for good. Its late messages are lost. */
   kill(id: string): void {
     this.#lastViews.set(id, this.viewOf(id));
@@ -129,13 +121,6 @@ export class ScriptedRun {
     const endUs = this.world.nowUs + yearUs;
     this.#runTimers(endUs, messagesMax, () => false);
     this.#sleep(endUs, endUs);
-  }
-
-  /** Runs timers until one sends a message, but for a minute at most. Returns whether one did. */
-  waitForMessage(): boolean {
-    const sentBefore = this.#sent;
-    this.#runTimers(this.world.nowUs + minuteUs, 1, () => false);
-    return this.#sent > sentBefore;
   }
 
   /** Runs timers for as long as they may still bring about `isDone`. Returns whether they did. */
