@@ -11,7 +11,8 @@ import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
 import { UserError } from "../../base/shell.ts";
 import { preload } from "../../tester/programs/command.ts";
 import { checkedWords, findCommand, goSourceIn, UnavailableProgram } from "../../tester/programs/find-program.ts";
-import { BuildFailure, MissingGo } from "../../tester/programs/go-build.ts";
+import { BuildFailure } from "../../tester/programs/go-build.ts";
+import { MissingGo } from "../../tester/programs/go-tool.ts";
 import { sitecustomize, withPythonSettings } from "../../tester/programs/python.ts";
 import {
   type Cases,

@@ -9,8 +9,6 @@ import { UserError } from "../../base/shell.ts";
 import { type OverlayJob, overlayArguments } from "./go-overlay.ts";
 import { executableEnding, findGo, type GoTool } from "./go-tool.ts";
 
-export { goVersionMin, MissingGo } from "./go-tool.ts";
-
 /** The source is wrong. `output` has the compiler's lines, and `place` is the first line that they name. */
 export class BuildFailure extends UserError {
   readonly output: readonly string[];
