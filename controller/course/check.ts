@@ -25,9 +25,7 @@ export type Check = {
   readonly trySeed?: (learner: Learner, seed: number) => Failure | null;
   /** Which of those belong to the verdict. Default: `usualSeeds`. */
   readonly seeds?: Seeds;
-  /** Adds the lab's advice to the problem of a node that has stopped. */
-  readonly adviseOn?: (problem: string) => string;
-  /** Replaces the account of a failure if the code has misled the check. */
+  /** Adds the lab's advice to a diagnosed failure, or replaces its account if the code has misled the check. */
   readonly explain?: (learner: Learner, failure: Failure) => Failure;
   /** Without `playing`: the case that the page shows while no failure is known, as `repeat` takes it. */
   readonly usualCase?: Json;
@@ -140,6 +138,11 @@ export type Sentence = {
 /** The fields of a failure with this problem. */
 export function stated(found: Problem): Pick<Failure, "problem" | "facts"> {
   return typeof found === "string" ? { problem: found } : { problem: found.problem, facts: { stuck: found.stuck } };
+}
+
+/** The result of a search that has found this failure. */
+export function outcomeOf(failure: Failure): Outcome {
+  return { summary: failure.found, failure };
 }
 
 /** A failure as `--json` prints it. */

@@ -6,7 +6,7 @@
 import type { Json } from "../../device/json.ts";
 import { createRandom } from "../../device/random.ts";
 import { grouped } from "../base/words.ts";
-import { type Check, type Failure, type Outcome, usualSeeds } from "./check.ts";
+import { type Check, type Failure, type Outcome, outcomeOf, usualSeeds } from "./check.ts";
 import { diagnose } from "./diagnosis/diagnose.ts";
 import { withSafetyNet } from "./diagnosis/safety-net.ts";
 import { beat } from "./judge/pulse.ts";
@@ -45,18 +45,47 @@ export type EarlierFailure = { readonly check: CheckName; readonly again: Json }
 /** The checks that a judge has. */
 export type Checks = { readonly [Name in CheckName]?: Check };
 
-/** Grades code. Replays `earlier` first: if it still fails, as is likely, that is the result, and no check searches. */
+type SeedRange = { readonly first: number; readonly count: number; readonly text: string };
+
+/** Grades code. The check of `earlier` replays that case first: if it still fails, as is likely, the check does not search. */
 export function grade(
   checks: Checks,
   bundle: Bundle,
   names: readonly CheckName[],
   earlier: EarlierFailure | null,
 ): Grade | Mistake {
-  return withLearner(bundle, (learner) => runChecks(checks, learner, names, earlier));
+  return runChecks(checks, bundle, names, (check, learner, at) => {
+    const repeated = earlier !== null && earlier.check === names[at] ? check.repeat(learner, earlier.again) : null;
+    if (repeated !== null) return { ...outcomeOf(repeated), isRepeated: true };
+    // The result must not depend on whether other checks have run in the same job.
+    learner.entropy = createRandom("crypto");
+    const outcome = check.search(learner);
+    const { early, text } = check.seeds ?? usualSeeds;
+    return outcome.failure === null ? withSeeds(outcome, check, learner, { first: 1, count: early, text }) : outcome;
+  });
 }
 
-/** Loads code and runs it. Returns the learner's mistake if there is one. */
-function withLearner(bundle: Bundle, run: (learner: Learner) => Grade): Grade | Mistake {
+/**
+ * Tries the late random cases of the checks that have `passed`, and adds them to their summaries.
+ *
+ * @param round 0 for the verdict. Each other round has as many cases, with other seeds.
+ */
+export function trySeeds(checks: Checks, bundle: Bundle, passed: readonly CheckResult[], round = 0): Grade | Mistake {
+  const names = passed.map(({ check }) => check);
+  return runChecks(checks, bundle, names, (check, learner, at) => {
+    const { early, late, text } = check.seeds ?? usualSeeds;
+    const seeds = { first: 1 + early + round * late, count: late, text: early === 0 ? text : "more" };
+    return withSeeds({ summary: "", ...passed[at], failure: null }, check, learner, seeds);
+  });
+}
+
+/** Loads code, and calls `run` for each check up to the first that fails. Returns the learner's mistake if there is one. */
+function runChecks(
+  checks: Checks,
+  bundle: Bundle,
+  names: readonly CheckName[],
+  run: (check: Check, learner: Learner, at: number) => Outcome & Pick<Grade, "isRepeated">,
+): Grade | Mistake {
   beat();
   const waiting = findWaiting(bundle);
   if (waiting !== null) return waiting;
@@ -67,78 +96,27 @@ function withLearner(bundle: Bundle, run: (learner: Learner) => Grade): Grade | 
     const place = placeOfError(error, createPlaceFinder(bundle.map));
     return findAsync(bundle) ?? { problem: `The file cannot be loaded: ${errorText(error)}`, place };
   }
-  const result = run(learner);
-  return result.failure === null ? result : (findAsync(bundle) ?? result);
-}
-
-function runChecks(
-  checks: Checks,
-  learner: Learner,
-  names: readonly CheckName[],
-  earlier: EarlierFailure | null,
-): Grade {
-  const repeated =
-    earlier && names.includes(earlier.check) ? checkOf(checks, earlier.check).repeat(learner, earlier.again) : null;
-  if (earlier !== null && repeated !== null) {
-    const results = [{ check: earlier.check, isPassed: false, summary: repeated.found }];
-    return { results, failure: labFailureOf(checks, learner, earlier.check, repeated), isRepeated: true };
-  }
   const results: CheckResult[] = [];
-  for (const check of names) {
-    const { failure, ...found } = search(checkOf(checks, check), learner);
-    results.push({ check, isPassed: failure === null, ...found });
-    if (failure !== null) return { results, failure: labFailureOf(checks, learner, check, failure) };
+  for (const [at, name] of names.entries()) {
+    const check = checkOf(checks, name);
+    const { failure, isRepeated, ...found } = run(check, learner, at);
+    results.push({ check: name, isPassed: failure === null, ...found });
+    if (failure === null) continue;
+    const diagnosed = { ...diagnose(check, learner, failure), check: name };
+    return findAsync(bundle) ?? { results, failure: diagnosed, ...(isRepeated && { isRepeated }) };
   }
   return { results, failure: null };
 }
 
-/** The cases of a check, and its early random ones. */
-function search(check: Check, learner: Learner): Outcome {
-  // The result must not depend on whether other checks have run in the same job.
-  learner.entropy = createRandom("crypto");
-  const outcome = check.search(learner);
-  const { early, text } = check.seeds ?? usualSeeds;
-  if (outcome.failure !== null || early === 0) return outcome;
-  const failure = firstFailingSeed(check, learner, 1, early);
-  const summary = failure?.found ?? `${outcome.summary}, and in ${grouped(early)} ${text}`;
-  return failure === null ? { ...outcome, summary } : { summary, failure };
-}
-
-function labFailureOf(checks: Checks, learner: Learner, check: CheckName, failure: Failure): LabFailure {
-  return { ...diagnose(checkOf(checks, check), learner, failure), check };
-}
-
-/**
- * Tries the late random cases of the checks that have `passed`, and adds them to their summaries.
- *
- * @param round 0 for the verdict. Each other round has as many cases, with other seeds.
- */
-export function trySeeds(checks: Checks, bundle: Bundle, passed: readonly CheckResult[], round = 0): Grade | Mistake {
-  return withLearner(bundle, (learner) => {
-    const results: CheckResult[] = [];
-    for (const result of passed) {
-      const { check: name } = result;
-      const check = checkOf(checks, name);
-      const { early, late, text } = check.seeds ?? usualSeeds;
-      const failure = firstFailingSeed(check, learner, 1 + early + round * late, late);
-      if (failure !== null) {
-        results.push({ check: name, isPassed: false, summary: failure.found });
-        return { results, failure: labFailureOf(checks, learner, name, failure) };
-      }
-      const more = `, and in ${grouped(late)} ${early === 0 ? text : "more"}`;
-      results.push(check.trySeed === undefined ? result : { ...result, summary: result.summary + more });
-    }
-    return { results, failure: null };
-  });
-}
-
-function firstFailingSeed({ trySeed }: Check, learner: Learner, first: number, seeds: number): Failure | null {
-  for (let tried = 0; trySeed !== undefined && tried < seeds; tried += 1) {
+/** The first failure among some random cases, or else what has `passed`, with those cases in its summary. */
+function withSeeds(passed: Outcome, { trySeed }: Check, learner: Learner, { first, count, text }: SeedRange): Outcome {
+  if (trySeed === undefined || count === 0) return passed;
+  for (let tried = 0; tried < count; tried += 1) {
     beat();
     const failure = trySeed(learner, first + tried);
-    if (failure !== null) return failure;
+    if (failure !== null) return outcomeOf(failure);
   }
-  return null;
+  return { ...passed, summary: `${passed.summary}, and in ${grouped(count)} ${text}` };
 }
 
 /** Throws if this judge lacks the check. */

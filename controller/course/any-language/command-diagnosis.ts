@@ -9,9 +9,9 @@ import type { ProgramFailure } from "../../tester/programs/failures.ts";
 import type { Transcript } from "../../tester/programs/process/transcript.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import type { Failure } from "../check.ts";
-import { chainTo, type Link, roundOf, sentenceOf } from "../diagnosis/causes.ts";
-import { causesMax, type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";
-import { printsMax } from "../diagnosis/journal.ts";
+import { causesOf, chainTo, roundOf, stormText } from "../diagnosis/causes.ts";
+import { type Diagnosis, withoutAdvice } from "../diagnosis/diagnose.ts";
+import { type Origin, printsMax } from "../diagnosis/journal.ts";
 import { withNullCommandHint } from "../labs/19-your-own-raft/checks.ts";
 import type { Mistake } from "../script/learner.ts";
 import { type CommandStep, historyOf } from "./command-steps.ts";
@@ -37,14 +37,12 @@ export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: T
   // An error of the program is in its own words.
   const problem = facts?.thrown === undefined ? wordedFor(result.library, usual) : usual;
   const story = [...failure.story, { text: `${stop.node} ${stop.describe()}, and stops.`, place }];
-  return {
-    ...withCauses(
-      { ...withoutAdvice(failure), problem, facts, place, story },
-      "What led to the last step",
-      chainTo(steps, stop, causesMax),
-    ),
-    ...printsOf(steps.with(steps.indexOf(stop), { ...stop, printed: [...printed] }), transcript.droppedPrints),
-  };
+  const causes = causesOf("What led to the last step", sinceLastTimer(chainTo(steps, stop)));
+  const prints = printsOf(
+    steps.with(steps.indexOf(stop), { ...stop, printed: [...printed] }),
+    transcript.droppedPrints,
+  );
+  return { ...withoutAdvice(failure), problem, facts, place, story, ...causes, ...prints };
 }
 
 /** Explains a first node that did not get through its start. It is a `Mistake` unless the learner's code is known to have run. */
@@ -86,9 +84,8 @@ function readStop(
 
 function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
   const round = roundOf(steps);
-  const kind = round.some(({ step }) => step.timer !== null) ? "timers" : "messages";
-  const problem = `This is a storm of ${kind}. ${failure.problem}`;
-  return withCauses({ ...withoutAdvice(failure), problem }, "One round of what repeats", round);
+  const causes = causesOf("One round of what repeats", sinceLastTimer(round));
+  return { ...withoutAdvice(failure), problem: stormText(round) + failure.problem, ...causes };
 }
 
 /** The libraries only warn of what a program may do on purpose, such as ignoring a message. */
@@ -106,11 +103,8 @@ function withWarning(failure: Failure, steps: readonly CommandStep[]): Failure {
 }
 
 /** The causes begin at the last timer, whose origin is unknown. */
-function withCauses(failure: Failure, title: string, links: readonly Link[]): Failure {
-  const steps = links
-    .slice(links.findLastIndex(({ step }) => step.timer !== null) + 1)
-    .map(({ origin }) => sentenceOf(origin));
-  return steps.length === 0 ? failure : { ...failure, causes: { title, steps } };
+function sinceLastTimer(origins: readonly Origin[]): readonly Origin[] {
+  return origins.slice(origins.findLastIndex((origin) => !("message" in origin)) + 1);
 }
 
 /** The last lines that these steps have printed. */

@@ -1,21 +1,20 @@
 /** Follows a step of a node back through the messages and timers that caused it. */
 
 import type { Message } from "../../../device/node/index.ts";
-import type { Sentence } from "../check.ts";
+import type { Failure, Sentence } from "../check.ts";
 import type { NodeStep, Origin, Sending } from "./journal.ts";
 import { lineField, sendingText } from "./message-text.ts";
-
-/** A step, and the line that sent its message or started its timer. */
-export type Link = { readonly origin: Origin | Sending; readonly step: NodeStep };
 
 /** A window of `steps` belongs to a storm if it takes at most `ms`, or `slower` times as long as the run's last window. */
 const stormWindow = { steps: 300, ms: 200, slower: 20 };
 const roundMax = 12;
+/** How many messages and timers before an error are shown. */
+const causesMax = 4;
 
-/** Up to `linksMax` links that lead to `last`, the earliest first. A start and a client's request have no cause. */
-export function chainTo(steps: readonly NodeStep[], last: NodeStep, linksMax: number): readonly Link[] {
-  const origin = linksMax === 0 ? null : (last.timer ?? sendingOf(steps, last));
-  return origin === null ? [] : [...chainTo(steps, origin.step, linksMax - 1), { origin, step: last }];
+/** Up to `lengthMax` messages and timers that lead to `last`, the earliest first. A start and a client's request have no cause. */
+export function chainTo(steps: readonly NodeStep[], last: NodeStep, lengthMax = causesMax): readonly Origin[] {
+  const origin = lengthMax === 0 ? null : (last.timer ?? sendingOf(steps, last));
+  return origin === null ? [] : [...chainTo(steps, origin.step, lengthMax - 1), origin];
 }
 
 /** For a run that ends in a storm: the number of steps up to the end of its first window. */
@@ -35,22 +34,32 @@ function windowMs(steps: readonly NodeStep[], end: number): number {
   return (steps[end - 1]?.atMs ?? 0) - (steps[end - stormWindow.steps]?.atMs ?? 0);
 }
 
-/** One round of what repeats most often at the end of a run, with the links from there to the most frequent step. */
-export function roundOf(steps: readonly NodeStep[]): readonly Link[] {
+/** One round of what repeats most often at the end of a run, with the causes from there to the most frequent step. */
+export function roundOf(steps: readonly NodeStep[]): readonly Origin[] {
   const recent = steps.slice(-stormWindow.steps);
   const counts = new Map<string, number>();
   for (const step of recent) counts.set(kindOf(step), (counts.get(kindOf(step)) ?? 0) + 1);
   const most = Math.max(...counts.values());
   const typical = recent.findLast((step) => counts.get(kindOf(step)) === most);
-  const chain = typical === undefined ? [] : chainTo(steps, typical, roundMax);
-  const first = chain.findLastIndex(({ origin }, at) =>
-    chain.slice(at).some(({ step }) => kindOf(step) === kindOf(origin.step)),
-  );
+  if (typical === undefined) return [];
+  const chain = chainTo(steps, typical, roundMax);
+  const kinds = [...chain.map(({ step }) => step), typical].map(kindOf);
+  const first = kinds.findLastIndex((kind, at) => kinds.includes(kind, at + 1));
   return chain.slice(Math.max(0, first));
 }
 
+/** The first sentence about a storm that repeats this round. */
+export function stormText(round: readonly Origin[]): string {
+  return `This is a storm of ${round.every((origin) => "message" in origin) ? "messages" : "timers"}. `;
+}
+
+/** The part of a failure that lists these messages and timers, if there are any. */
+export function causesOf(title: string, origins: readonly Origin[]): Pick<Failure, "causes"> {
+  return origins.length === 0 ? {} : { causes: { title, steps: origins.map(sentenceOf) } };
+}
+
 /** What the learner's line did. */
-export function sentenceOf(origin: Origin | Sending): Sentence {
+function sentenceOf(origin: Origin | Sending): Sentence {
   const { node, message, timer, worded } = origin.step;
   const cause =
     message === null ? `${timer === null ? "At its start" : "In a timer"}` : `On "${worded(message).body.type}"`;

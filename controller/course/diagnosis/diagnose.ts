@@ -5,7 +5,7 @@ import { MissingHandler, TooManyTimers } from "../../../device/node/turns.ts";
 import { createRandom } from "../../../device/random.ts";
 import { type Check, type Facts, type Failure, plainStory } from "../check.ts";
 import { type Learner, stopOf } from "../script/learner.ts";
-import { chainTo, endsInHaste, roundOf, sentenceOf, stepsIntoStorm } from "./causes.ts";
+import { causesOf, chainTo, endsInHaste, roundOf, stepsIntoStorm, stormText } from "./causes.ts";
 import type { Focus, Journal, NodeHistory, NodeStep, Origin, Sending } from "./journal.ts";
 import { Overrun } from "./mistakes.ts";
 
@@ -15,17 +15,12 @@ export type Diagnosis = Failure & Journal["printed"];
 /** Repeats the failing run. */
 type Rerun = (focus?: Focus) => NodeHistory;
 
-/** How many messages and timers before an error are shown. */
-export const causesMax = 4;
 /** Stray messages and misspelt fields are looked for in so many steps. */
 const clueStepsMax = 5_000;
 
 /** Never changes the verdict: a failure that does not happen again stays as it is. */
-export function diagnose(
-  { repeat, runAgain = repeat, adviseOn, explain, playing }: Check,
-  learner: Learner,
-  failure: Failure,
-): Diagnosis {
+export function diagnose(check: Check, learner: Learner, failure: Failure): Diagnosis {
+  const { repeat, runAgain = repeat, explain, playing } = check;
   learner.looks = playing?.looks;
   const rerun: Rerun = (focus) => {
     learner.entropy = createRandom("crypto");
@@ -42,19 +37,17 @@ export function diagnose(
   const { printed } = learner.journal;
   // This run is slow, and code could notice it. So nothing else is taken from it.
   const absentFields = learner.findAbsentFields(() => rerun({ stepsMax: explained.shownSteps ?? clueStepsMax }));
-  const problem = adviseOn?.(explained.problem) ?? explained.problem;
-  const advised = { ...explained, problem };
-  return { ...(explain?.(learner, advised) ?? advised), ...printed, ...(absentFields.length > 0 && { absentFields }) };
+  const advised = explain?.(learner, explained) ?? explained;
+  return { ...advised, ...printed, ...(absentFields.length > 0 && { absentFields }) };
 }
 
 function explainStorm(failure: Failure, { steps, stop }: NodeHistory, rerun: Rerun): Failure | null {
   const limit = stop?.error instanceof Overrun || stop?.error instanceof TooManyTimers ? stop.error : null;
   if (limit === null && (stop !== null || failure.isStorm !== true)) return null;
   const shownSteps = stepsIntoStorm(steps);
-  const pick = (all: readonly NodeStep[]) => roundOf(all.slice(0, shownSteps)).map(({ origin }) => origin);
+  const pick = (all: readonly NodeStep[]) => roundOf(all.slice(0, shownSteps));
   const round = pick(rerun({ lined: numbersOf(pick(steps)), stepsMax: shownSteps }).steps);
-  const kind = round.every((origin) => "message" in origin) ? "messages" : "timers";
-  const name = round.length > 0 && endsInHaste(steps) ? `This is a storm of ${kind}. ` : "";
+  const name = round.length > 0 && endsInHaste(steps) ? stormText(round) : "";
   const problem = name + (limit?.message ?? failure.problem);
   const facts = limit === null ? failure.facts : factsOfSearch(failure);
   return { ...withoutAdvice(failure), problem, facts, shownSteps, ...causesOf("One round of what repeats", round) };
@@ -66,8 +59,7 @@ function explainStop(failure: Failure, history: NodeHistory, rerun: Rerun, learn
   if (history.stop === null) return null;
   const { error, step, lastCall = null } = history.stop;
   const { problem, sentence } = stopOf(learner, error, step);
-  const pick = ({ steps, stop }: NodeHistory) =>
-    stop === null ? [] : chainTo(steps, stop.step, causesMax).map(({ origin }) => origin);
+  const pick = ({ steps, stop }: NodeHistory) => (stop === null ? [] : chainTo(steps, stop.step));
   const chain = pick(rerun({ lined: numbersOf(pick(history)) }));
   const isMissingHandler = error instanceof MissingHandler;
   // A missing handler has no line, but its message has one.
@@ -102,10 +94,6 @@ function factsOfSearch({ facts }: Failure): Facts {
 
 function numbersOf(origins: readonly Origin[]): ReadonlySet<number> {
   return new Set(origins.map(({ step }) => step.number));
-}
-
-function causesOf(title: string, origins: readonly Origin[]): Pick<Failure, "causes"> {
-  return origins.length === 0 ? {} : { causes: { title, steps: origins.map(sentenceOf) } };
 }
 
 /** The check's advice is about the consequences, and would mislead. */

@@ -1,7 +1,7 @@
 /** Makes a failure of each error that escapes a check, so that no learner's code ends the lab. */
 
 import type { Json } from "../../../device/json.ts";
-import type { Check, Failure, Outcome } from "../check.ts";
+import { type Check, type Failure, type Outcome, outcomeOf } from "../check.ts";
 import { recordingOf } from "../scenes/tracing.ts";
 import { errorText, type Learner, LearnerMistake, stopOf } from "../script/learner.ts";
 
@@ -14,8 +14,7 @@ export function withSafetyNet(check: Check): Check {
     try {
       return check.search(learner);
     } catch (error) {
-      const failure = failureOf(learner, error, { escapedFrom: "search" });
-      return { summary: failure.found, failure };
+      return outcomeOf(failureOf(learner, error, { escapedFrom: "search" }));
     }
   }
   function trySeed(learner: Learner, seed: number): Failure | null {

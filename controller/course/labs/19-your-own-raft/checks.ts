@@ -46,9 +46,10 @@ export function stageCheck(stage: StageName): Check {
     },
     repeat: (learner, again) => failureOf(learner, again as StageCase),
     runAgain: (learner, again) => tryCase(programOf(learner), again as StageCase),
-    adviseOn: withNullCommandHint,
-    explain: (learner, failure) =>
-      mayLackReport(failure) ? withUnreportedChange(failure, loadProbed(learner.bundle), programOf) : failure,
+    explain(learner, found) {
+      const failure = { ...found, problem: withNullCommandHint(found.problem) };
+      return mayLackReport(failure) ? withUnreportedChange(failure, loadProbed(learner.bundle), programOf) : failure;
+    },
     seeds: { early: 0, late: 10, text: "runs with random schedules" },
     trySeed: (learner, seed) => failureOf(learner, drawnCase(stage, seed)),
     playing: {
