@@ -22,6 +22,9 @@ export type Desk = {
 /** What is kept about a lab between two sessions. */
 export type Progress = { readonly isPassed: boolean; readonly earlier: EarlierFailure | null };
 
+/** That of a lab which has never been graded. */
+export const noProgress: Progress = { isPassed: false, earlier: null };
+
 /** Runs learners' code where it can hang or crash without harm. */
 export type Judge = {
   ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>>;
@@ -76,15 +79,13 @@ export class LabSession {
     if ("problem" in code) return code;
     const ask = async (job: Job & { readonly kind: "grade" | "seeds" }) =>
       await this.#withFindings(await this.#judge.ask(job), code);
-    const result = await gradeStages(
+    return await gradeStages(
       this.#lab,
-      this.#desk.progress.earlier,
+      this.#desk,
       (check, earlier) => ask({ kind: "grade", bundle: code, checks: [check], earlier }),
       follower,
       (passed) => ask({ kind: "seeds", bundle: code, passed, round: 0 }),
     );
-    if ("results" in result) this.#desk.progress = progressAfter(result.failure);
-    return result;
   }
 
   /** Ends a grading that its follower has cancelled, without waiting for the running check. */
@@ -122,24 +123,21 @@ export class LabSession {
   }
 }
 
-/** What to keep of a grade. */
-export function progressAfter(failure: LabFailure | null): Progress {
-  return { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
-}
-
 /**
- * Grades one check at a time. The result ends with the first check that fails, whichever has run first. Which one that is
- * depends on the code alone: the case of `earlier` is only shown sooner, and in place of another failure of its check.
+ * Grades one check at a time, and updates the progress. The result ends with the first check that fails, whichever has run
+ * first. Which one that is depends on the code alone: the case of an earlier failure is only shown sooner, and in place of
+ * another failure of its check.
  *
  * @param gradeLate Runs when all checks have passed.
  */
 export async function gradeStages(
   lab: LabDescription,
-  earlier: EarlierFailure | null,
+  desk: Pick<Desk, "progress">,
   gradeStage: (check: CheckName, earlier: EarlierFailure | null) => Promise<Result>,
   follower: Follower,
   gradeLate?: (passed: readonly CheckResult[]) => Promise<Result>,
 ): Promise<Result> {
+  const { earlier } = desk.progress;
   const run = async (name: string, job: () => Promise<Result>): Promise<Result> => {
     if (follower.isCancelled()) return interrupted;
     follower.onProgress(name);
@@ -166,8 +164,18 @@ export async function gradeStages(
   // No ticks are missing before the first check.
   const timer = setTimeout(showEarly, suspect === lab.checks[0] ? 0 : earlyFailureDelayMs);
   const result = await verdict().finally(() => clearTimeout(timer));
-  if ("problem" in result || !early?.failure || early.failure.check !== result.failure?.check) return result;
-  return { results: [...result.results.slice(0, -1), ...early.results], failure: early.failure };
+  if ("problem" in result) return result;
+  const isSameCheck = early?.failure && early.failure.check === result.failure?.check;
+  const { results, failure } = isSameCheck
+    ? { results: [...result.results.slice(0, -1), ...early.results], failure: early.failure }
+    : result;
+  desk.progress = { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
+  return { results, failure };
+}
+
+/** Whether the code runs, and has passed all checks. */
+export function isPassed(result: Result | null): result is Grade & { readonly failure: null } {
+  return result !== null && "results" in result && result.failure === null;
 }
 
 /** The failure of a result; `null` if the code has passed or does not run. */

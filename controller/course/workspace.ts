@@ -5,18 +5,18 @@ import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { plainText } from "../../device/spelling/words.ts";
+import { orElse } from "../base/file-system.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { hasProgram } from "../experiment/programs/program-experiment.ts";
 import { goFilesIn } from "../tester/programs/go-build.ts";
 import { goVersionMin } from "../tester/programs/go-tool.ts";
 import type { Lab } from "./lab.ts";
 import { fileIn, readProgram, startFolderOf } from "./lab-programs.ts";
-import type { SecondRun } from "./labs/03-cut-the-leaders-cable/learners-experiment.ts";
-import { type RealRun, realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
+import { realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
 import { bundle, bundleOfLab } from "./script/bundle.ts";
 import { isExperiment, secondRunFile } from "./script/experiment-bundle.ts";
 import type { Bundle, Mistake } from "./script/learner.ts";
-import type { Desk, Progress } from "./session.ts";
+import { type Desk, noProgress, type Progress } from "./session.ts";
 import { stampOf } from "./terminal/stamp.ts";
 import { CodeFile, readText } from "./work/code-file.ts";
 import { filesOf, followProgram } from "./work/continued-work.ts";
@@ -25,6 +25,7 @@ import { isEarlierStart } from "./work/starting-code.ts";
 
 export { labsFolderName } from "./own-files.ts";
 
+const files = { answers: "answers.yaml", command: "command.json", progress: ".progress.json" } as const;
 const commandSchema = z.array(z.string()).min(1);
 
 /** The learner's folder of a lab. */
@@ -52,7 +53,7 @@ export class Workspace implements Desk {
     const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
     for (const page of pages)
       refresh(join(this.path, page), withLinksFrom(this.path, readProgram(this.#lab, page), this.#lab));
-    if (!existsSync(this.#answers)) this.predict(null);
+    if (!existsSync(join(this.path, files.answers))) this.predict(null);
     refresh(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
   }
 
@@ -116,7 +117,7 @@ export class Workspace implements Desk {
   /** The prediction in `answers.yaml`, or `null`. */
   get prediction(): string | null {
     // Not parsed as YAML, so that `prediction:b` and `prediction: b) because …` count too.
-    const text = plainText(readText(this.#answers) ?? "").toLowerCase();
+    const text = plainText(readText(join(this.path, files.answers)) ?? "").toLowerCase();
     const [, choice = ""] = /^[ \t]*["']?prediction["']? *:\s*["'([]?([a-z])\b/m.exec(text) ?? [];
     return choice in this.#lab.question.choices ? choice : null;
   }
@@ -125,25 +126,19 @@ export class Workspace implements Desk {
   predict(choice: string | null): void {
     const choices = Object.entries(this.#lab.question.choices).map(([key, text]) => `#   ${key}: ${text}\n`);
     const question = this.#lab.question.text.trimEnd().replaceAll(/^/gm, "# ").replaceAll(/ +$/gm, "");
-    replaceFile(
-      this.#answers,
-      `${question}\n#\n${choices.join("")}prediction: ${choice ?? ""}\n`.replace(": \n", ":\n"),
-    );
+    const text = `${question}\n#\n${choices.join("")}prediction: ${choice ?? ""}\n`;
+    replaceFile(join(this.path, files.answers), text.replace(": \n", ":\n"));
   }
 
   /** The command that starts a node, to be run in this folder; `null` if the program is the lab's own file. */
   get command(): readonly string[] | null {
     if (this.#lab.anyLanguage === undefined) return null;
-    try {
-      return commandSchema.parse(JSON.parse(readText(this.#command) ?? ""));
-    } catch {
-      return null;
-    }
+    return orElse(() => commandSchema.parse(this.#readJson(files.command)), null);
   }
 
   set command(words: readonly string[] | null) {
-    if (words === null) rmSync(this.#command, { force: true });
-    else replaceFile(this.#command, `${JSON.stringify(words)}\n`);
+    if (words === null) rmSync(join(this.path, files.command), { force: true });
+    else this.store(files.command, words);
   }
 
   /** The learner's code, or `null` if the file is missing. */
@@ -165,7 +160,7 @@ export class Workspace implements Desk {
   /** The files from which the page's server reads the learner's work. */
   get sharedPaths(): readonly string[] {
     const { path, latestPath } = this.codeFile();
-    return [path, latestPath, this.#answers, this.#progress, this.#command];
+    return [path, latestPath, ...Object.values(files).map((name) => join(this.path, name))];
   }
 
   async bundle(): Promise<Bundle | Mistake> {
@@ -206,25 +201,16 @@ export class Workspace implements Desk {
   }
 
   get progress(): Progress {
-    try {
-      return JSON.parse(readText(this.#progress) ?? "");
-    } catch {
-      return { isPassed: false, earlier: null };
-    }
+    return orElse(() => this.#readJson(files.progress) as Progress, noProgress);
   }
 
   set progress(progress: Progress) {
-    if (this.exists) replaceFile(this.#progress, `${JSON.stringify(progress)}\n`);
+    if (this.exists) this.store(files.progress, progress);
   }
 
-  /** Stores a run of the learner's experiment on a real bench, which the judge compares with simulated ones. */
-  keepSecondRun(run: SecondRun): void {
-    replaceFile(join(this.path, secondRunFile), `${JSON.stringify(run)}\n`);
-  }
-
-  /** Stores the learner's runs of real servers, which the judge compares with simulated ones. */
-  keepRealRuns(runs: readonly RealRun[]): void {
-    if (runs.length > 0) replaceFile(join(this.path, realRunsFile), `${JSON.stringify(runs)}\n`);
+  /** Writes a file of JSON into the folder, such as the runs on a real bench that the judge compares with simulated ones. */
+  store(name: string, content: object): void {
+    replaceFile(join(this.path, name), `${JSON.stringify(content)}\n`);
   }
 
   /** Whether the lab runs real servers. */
@@ -256,8 +242,8 @@ export class Workspace implements Desk {
 
   get #startingFiles(): readonly string[] {
     const folder = startFolderOf(this.#lab);
-    const files = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
-    const names = files.map(({ name }) => name).filter((name) => !name.endsWith(".go"));
+    const entries = readdirSync(folder, { withFileTypes: true }).filter((entry) => entry.isFile());
+    const names = entries.map(({ name }) => name).filter((name) => !name.endsWith(".go"));
     return [...names.map((name) => join(folder, name)), ...this.#libraries];
   }
 
@@ -270,16 +256,9 @@ export class Workspace implements Desk {
     return (anyLanguage === undefined ? adapters : [anyLanguage.library]).map((file) => join(path, file));
   }
 
-  get #command(): string {
-    return join(this.path, "command.json");
-  }
-
-  get #answers(): string {
-    return join(this.path, "answers.yaml");
-  }
-
-  get #progress(): string {
-    return join(this.path, ".progress.json");
+  /** Throws if the file is missing or malformed. */
+  #readJson(name: string): unknown {
+    return JSON.parse(readText(join(this.path, name)) ?? "");
   }
 }
 

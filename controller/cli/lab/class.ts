@@ -9,7 +9,7 @@ import { removePath } from "../../base/file-system.ts";
 import { type Paint, painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import type { GradingOptions } from "../../course/grader/grader-setup.ts";
-import { csvOf, type Graded, gradedOf } from "../../course/grader/grades.ts";
+import { csvOf, type Graded } from "../../course/grader/grades.ts";
 import { findSubmissions } from "../../course/grader/submissions.ts";
 import { judgeSubmissions } from "../../course/grader/verdicts.ts";
 import { readLabs } from "../../course/lab-folders.ts";
@@ -29,11 +29,10 @@ export async function gradeClass(shell: Shell, given: readonly string[], options
   const scratch = mkdtempSync(join(tmpdir(), "adrift-class-"));
   try {
     const submissions = findSubmissions(folder, given, labs, scratch);
-    for (const each of submissions)
-      if (each.problem !== null) err.write(`${printable(`${each.folder}: ${each.problem}`)}\n`);
-    for await (const judged of judgeSubmissions(shell, submissions, options)) {
-      const graded = gradedOf(judged);
-      hasUnreadable ||= judged.submission.problem !== null;
+    const unreadable = submissions.filter(({ problem }) => problem !== null);
+    hasUnreadable = unreadable.length > 0;
+    for (const each of unreadable) err.write(`${printable(`${each.folder}: ${each.problem}`)}\n`);
+    for await (const graded of judgeSubmissions(shell, submissions, options)) {
       learners.push(graded);
       const position = `${learners.length} of ${submissions.length}`;
       if (json !== true) out.write(textOf(graded, position, painter(out.isColoured)));

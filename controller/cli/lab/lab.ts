@@ -5,14 +5,14 @@ import { untilInterrupted } from "../../base/interruption.ts";
 import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
-import { CommandSession, silentFollower } from "../../course/any-language/command-session.ts";
+import { commandSession, silentFollower } from "../../course/any-language/command-session.ts";
 import { withoutFacts } from "../../course/check.ts";
 import { Judge } from "../../course/judge/judge.ts";
 import type { Lab } from "../../course/lab.ts";
 import { findLab, readLabs } from "../../course/lab-folders.ts";
 import { commandIn, type Language } from "../../course/lab-programs.ts";
 import { isExperiment } from "../../course/script/experiment-bundle.ts";
-import { failureIn, LabSession, type Result, type Session } from "../../course/session.ts";
+import { failureIn, isPassed, LabSession, type Result, type Session } from "../../course/session.ts";
 import { readInstructions } from "../../course/steps/read-instructions.ts";
 import { courseText, textAfterLab } from "../../course/syllabus/course-text.ts";
 import { readCourse } from "../../course/syllabus/read-course.ts";
@@ -91,7 +91,7 @@ async function check(shell: Shell, found: Lab, workspace: Workspace, options: La
   try {
     const words = workspace.command;
     const ofScript = new LabSession(found, workspace, judge, isOnce ? [] : readInstructions(found));
-    const session = words === null ? ofScript : new CommandSession(found, workspace, words, ofScript);
+    const session = words === null ? ofScript : commandSession(found, workspace, words, ofScript);
     const page = pageOf(shell, workspace);
     if (isOnce && workspace.earlyNote !== undefined) shell.err.write(paragraphs(workspace.earlyNote, page.columns));
     if (isOnce) {
@@ -103,8 +103,8 @@ async function check(shell: Shell, found: Lab, workspace: Workspace, options: La
     const showRun = labPage.show.bind(labPage);
     const setting = { lab: found, workspace, session, page, keyboard, folder: shell.folder, noteRuns, showRun };
     try {
-      const isPassed = await runLoop({ ...setting, screen: shell.out, interruption: shell.noteInterruption() });
-      return isPassed ? exitStatus.done : exitStatus.failed;
+      const hasPassed = await runLoop({ ...setting, screen: shell.out, interruption: shell.noteInterruption() });
+      return hasPassed ? exitStatus.done : exitStatus.failed;
     } finally {
       keyboard.close();
     }
@@ -152,7 +152,7 @@ async function gradeOnce(
   const { out } = shell;
   const result = await session.grade(silentFollower(shell));
   if (json === true)
-    out.write(`${JSON.stringify(documentOf(found, result, session instanceof CommandSession), null, 2)}\n`);
+    out.write(`${JSON.stringify(documentOf(found, result, !(session instanceof LabSession)), null, 2)}\n`);
   else {
     const text = "problem" in result ? mistakeText(result, page) : gradeText(found, result, page);
     out.write(`${questionText(found, page)}\n${text}`);
@@ -171,10 +171,6 @@ function documentOf({ number, title }: Lab, result: Result, isCommand: boolean) 
   const prints = failure?.prints.map(({ node, text }) => (isCommand ? `${node} | ${text}` : text));
   const shown = failure && { ...withoutFacts(failure), prints, printedLines: failure.prints };
   return { lab: number, title, isPassed: isPassed(result), checks: results, failure: shown, mistake };
-}
-
-function isPassed(result: Result): boolean {
-  return "results" in result && result.failure === null;
 }
 
 function pageOf({ out }: Shell, workspace: Workspace): Page {

@@ -13,13 +13,13 @@ import { failureOf, stageSettings } from "../../tester/stages/in-process.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
 import { executeTest } from "../../tester/test.ts";
 import type { EarlierFailure, LabFailure } from "../grade.ts";
-import { type Hint, hintsFor } from "../hint.ts";
+import { hintsFor } from "../hint.ts";
 import type { Lab } from "../lab.ts";
 import { stageOf, stageOutcome } from "../labs/19-your-own-raft/checks.ts";
 import { violationIn } from "../labs/19-your-own-raft/raft-rules.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Mistake } from "../script/learner.ts";
-import { type Follower, failureIn, gradeStages, progressAfter, type Result, type Session } from "../session.ts";
+import { type Follower, failureIn, gradeStages, type Result, type Session } from "../session.ts";
 import type { TracedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
@@ -47,53 +47,40 @@ const caseSchema = z.object({
 /** The runs behind the failures of programs with threads, which may never fail in this way again. */
 const recordedRuns = new WeakMap<LabFailure, { readonly testRun: ReportedRun; readonly transcript: Transcript }>();
 
-/** The session of a learner whose program is a command. */
-export class CommandSession implements Session {
-  readonly #lab: Lab;
-  readonly #workspace: Workspace;
-  readonly #words: readonly string[];
-  /** The built program, which all stages of one grading share. Reset at the start of each grading. */
-  #command: ProgramCommand | null = null;
-  readonly answerQuestion: Session["answerQuestion"];
-
-  /** @param example The session that runs the lab's own programs. */
-  constructor(lab: Lab, workspace: Workspace, words: readonly string[], example: Session) {
-    this.#lab = lab;
-    this.#workspace = workspace;
-    this.#words = words;
-    this.answerQuestion = () => example.answerQuestion();
+/** The session of a learner whose program is a command. @param example The session that runs the lab's own programs. */
+export function commandSession(lab: Lab, workspace: Workspace, words: readonly string[], example: Session): Session {
+  const folder = workspace.path;
+  function build(follower: Follower): LabCommand {
+    if (workspace.isInGo) follower.onProgress("that it builds (the first build takes a minute)");
+    return { command: findCommand(undefined, words, folder), folder, path: folder };
   }
-
-  async grade(follower: Follower): Promise<Result> {
-    this.#command = null;
-    const gradeOne = (check: CheckName, earlier: EarlierFailure | null) => this.#gradeStage(check, earlier, follower);
-    const result = await gradeStages(this.#lab, this.#workspace.progress.earlier, gradeOne, follower);
-    if ("results" in result) this.#workspace.progress = progressAfter(result.failure);
-    return result;
-  }
-
-  hintsFor(failure: LabFailure): readonly Hint[] {
-    const sources = readProgramFiles(this.#workspace).map(({ source }) => source);
-    const hints = hintsFor(this.#lab, failure, sources.join("\n"));
-    return hints.map(({ name, text }) => ({ name, text: wordedFor(failure.facts?.library, text) }));
-  }
-
-  async #gradeStage(check: CheckName, earlier: EarlierFailure | null, follower: Follower): Promise<Result> {
-    const folder = this.#workspace.path;
-    const stored = caseSchema.safeParse(earlier?.again).data;
-    const cases = { ...usualCases, earlier: stored?.stage === stageOf(check) ? stored : undefined };
-    try {
-      if (this.#command === null && this.#workspace.isInGo)
-        follower.onProgress("that it builds (the first build takes a minute)");
-      this.#command ??= findCommand(undefined, this.#words, folder);
-      const { result } = await gradeCommand({ command: this.#command, folder, path: folder }, check, cases, follower);
-      return "problem" in result ? result : { ...result, isRepeated: stored !== undefined && result.failure !== null };
-    } catch (error) {
-      if (error instanceof BuildFailure) return compileMistake(error);
-      if (!(error instanceof UserError)) throw error;
-      return { problem: `${error.message}\n\nThe command runs in ${folder}.`, place: null };
+  function grade(follower: Follower): Promise<Result> {
+    // All stages share one build.
+    let command: LabCommand | undefined;
+    async function gradeStage(check: CheckName, earlier: EarlierFailure | null): Promise<Result> {
+      const stored = caseSchema.safeParse(earlier?.again).data;
+      const cases = { ...usualCases, earlier: stored?.stage === stageOf(check) ? stored : undefined };
+      try {
+        command ??= build(follower);
+        const { result } = await gradeCommand(command, check, cases, follower);
+        return stored === undefined || failureIn(result) === null ? result : { ...result, isRepeated: true };
+      } catch (error) {
+        if (error instanceof BuildFailure) return compileMistake(error);
+        if (!(error instanceof UserError)) throw error;
+        return { problem: `${error.message}\n\nThe command runs in ${folder}.`, place: null };
+      }
     }
+    return gradeStages(lab, workspace, gradeStage, follower);
   }
+  return {
+    grade,
+    hintsFor(failure) {
+      const sources = readProgramFiles(workspace).map(({ source }) => source);
+      const hints = hintsFor(lab, failure, sources.join("\n"));
+      return hints.map(({ name, text }) => ({ name, text: wordedFor(failure.facts?.library, text) }));
+    },
+    answerQuestion: () => example.answerQuestion(),
+  };
 }
 
 /** The compiler's errors as the lab's message. */

@@ -1,6 +1,5 @@
 /** The process that reads, compiles and grades one submission. The learner's code runs in further processes. */
 
-import type { ChildProcess } from "node:child_process";
 import { mkdtempSync } from "node:fs";
 import { cp } from "node:fs/promises";
 import { constants } from "node:os";
@@ -21,13 +20,12 @@ import {
   type LabCommand,
   usualCases,
 } from "../any-language/command-session.ts";
-import type { Grade } from "../grade.ts";
 import { confine, inside } from "../judge/confinement.ts";
-import { Judge } from "../judge/judge.ts";
+import { Judge, type Launcher } from "../judge/judge.ts";
 import { startRestricted } from "../judge/processes.ts";
 import type { Lab } from "../lab.ts";
 import type { CheckName } from "../labs/checks.ts";
-import { gradeStages, type Result } from "../session.ts";
+import { gradeStages, isPassed, LabSession, noProgress, type Result } from "../session.ts";
 import { Workspace } from "../workspace.ts";
 import { buildSubmission } from "./go-submission.ts";
 import { type GraderMessage, type GraderTask, type LabResult, longerRounds } from "./grader.ts";
@@ -39,12 +37,10 @@ const follower = { onProgress: () => undefined, isCancelled: () => false };
 /** How V8 ends a process whose code has exhausted the heap or the stack. */
 const fatalSignals = ["SIGABRT", "SIGTRAP", "SIGILL", "SIGSEGV"] as const;
 
-/** Ends a lab without a verdict. The message is the cause. */
+/** Ends a lab without a verdict. The message is the cause. This process then gets no further lab. */
 class MachineFault extends Error {}
 
 let judge: Judge | null = null;
-/** Set once a judge has ended for a reason other than the learner's code. This process then gets no further lab. */
-let judgeFault: MachineFault | null = null;
 for await (const line of createInterface({ input: process.stdin })) {
   const task: GraderTask = JSON.parse(line);
   send({ result: await gradeLab(task).catch((error) => resultAfter(error, task)) });
@@ -53,6 +49,10 @@ process.exit();
 
 function send(message: GraderMessage): void {
   process.stdout.write(`${JSON.stringify(message)}\n`);
+}
+
+function begin(step: "check" | "stage", { checks }: Lab, name: CheckName | undefined): void {
+  send({ step, checksPassed: checks.findIndex(({ check }) => check === name) });
 }
 
 function resultAfter(error: unknown, { path }: GraderTask): LabResult {
@@ -69,82 +69,59 @@ async function gradeLab(task: GraderTask): Promise<LabResult> {
   const workspace = new Workspace(lab, path);
   const words = workspace.command;
   if (words !== null) return gradeProgram(words, task);
-  if (workspace.source === null) return { problem: `${lab.file} is missing.`, place: null };
+  const { source } = workspace;
+  if (source === null) return { problem: `${lab.file} is missing.`, place: null };
   const bundle = await workspace.bundle();
   if ("problem" in bundle) {
     if (/^E(?:ACCES|IO|[MN]FILE):|^Cannot read (?:file|directory)/.test(bundle.problem))
       throw new MachineFault(bundle.problem);
     return bundle;
   }
-  const ask: Judge["ask"] = async (job) => {
-    judge ??= new Judge(false, (options) => startJudge(task, options));
-    const answer = await judge.ask(job);
-    if (judgeFault !== null) throw judgeFault;
-    return answer;
+  const ask: Judge["ask"] = (job) => {
+    begin("check", lab, job.kind === "grade" ? job.checks[0] : lab.checks.at(-1)?.check);
+    judge ??= new Judge(false, launcherOf(task));
+    return judge.ask(job);
   };
-  const result = await gradeChecks(lab, "check", (check) =>
-    ask({ kind: "grade", bundle, checks: [check], earlier: null }),
-  );
-  if (!isPassed(result)) return result;
-  const tryRound = (round: number) => {
-    send({ step: "check", checksPassed: lab.checks.length - 1 });
-    return ask({ kind: "seeds", bundle, passed: result.results, round });
-  };
-  let last = await tryRound(0);
-  if (seed === null || !isPassed(last)) return last;
-  for (let more = 0; more < longerRounds && isPassed(last); more += 1) last = await tryRound(seed + more);
-  return { ...last, isOfLongerSearch: true };
-}
-
-function isPassed(result: Result): result is Grade {
-  return "results" in result && result.failure === null;
-}
-
-function startJudge({ judgeFile, scratch, view }: GraderTask, nodeOptions: readonly string[]): ChildProcess {
-  const child = startRestricted(judgeFile, mkdtempSync(join(scratch, "judge-")), view, nodeOptions);
-  let hasWatchdogReported = false;
-  child.stdio[3]?.once("data", () => {
-    hasWatchdogReported = true;
-  });
-  child.once("error", ({ message }) => {
-    judgeFault = new MachineFault(`The process for the checks could not be started: ${message}.`);
-  });
-  child.once("close", (status, signal) => {
-    // The sandbox's shell reports a signal as a status.
-    const isFatal = fatalSignals.some((each) => signal === each || status === 128 + constants.signals[each]);
-    if (hasWatchdogReported || isFatal) return;
-    judgeFault ??= new MachineFault(
-      `The process for the checks ended with ${signal ?? `status ${status}`}. Is this machine out of memory?`,
-    );
-  });
-  return child;
-}
-
-async function gradeProgram(words: readonly string[], task: GraderTask): Promise<LabResult> {
-  const command = await prepareCommand(words, task);
-  const result = await gradeStagesOf(command, words, task, usualCases);
-  if (task.seed === null || !isPassed(result)) return result;
-  const longer = await gradeStagesOf(command, words, task, { firstSeed: task.seed, runs: longerCommandRuns });
+  // The learner's own session gives the verdict, but neither reads nor changes the learner's progress.
+  const compiled = () => Promise.resolve(bundle);
+  const desk = { source, progress: noProgress, bundle: compiled, bundleExample: () => workspace.bundleExample() };
+  const verdict = await new LabSession(lab, desk, { ask, interrupt: () => judge?.interrupt() }).grade(follower);
+  if (seed === null || !isPassed(verdict)) return verdict;
+  let longer: Result = verdict;
+  for (let more = 0; more < longerRounds && isPassed(longer); more += 1)
+    longer = await ask({ kind: "seeds", bundle, passed: verdict.results, round: seed + more });
   return { ...longer, isOfLongerSearch: true };
 }
 
-function gradeStagesOf(command: LabCommand, words: readonly string[], task: GraderTask, cases: Cases): Promise<Result> {
-  return gradeChecks(task.lab, "stage", async (check) => {
+function launcherOf({ judgeFile, scratch, view }: GraderTask): Launcher {
+  return {
+    start: (nodeOptions) => startRestricted(judgeFile, mkdtempSync(join(scratch, "judge-")), view, nodeOptions),
+    onCrash({ process: { pid }, endedWith, status }) {
+      if (pid === undefined) throw new MachineFault(`The process for the checks could not be started: ${endedWith}.`);
+      // The sandbox's shell reports a signal as a status.
+      if (fatalSignals.some((each) => endedWith === each || status === 128 + constants.signals[each])) return;
+      throw new MachineFault(`The process for the checks ended with ${endedWith}. Is this machine out of memory?`);
+    },
+  };
+}
+
+async function gradeProgram(words: readonly string[], task: GraderTask): Promise<LabResult> {
+  const { lab, path, seed } = task;
+  const command = await prepareCommand(words, task);
+  async function gradeStage(check: CheckName, cases: Cases): Promise<Result> {
+    begin("stage", lab, check);
     const { result, testRun } = await gradeCommand(command, check, cases, follower);
     const { failure } = testRun.result;
-    const cause = failure && machineFaultIn(failure, words[0] ?? "", task.path);
+    const cause = failure && machineFaultIn(failure, words[0] ?? "", path);
     if (cause !== null) throw new MachineFault(cause);
     if (testRun.judged.verdict === "unknown" && "problem" in result) throw new MachineFault(result.problem);
     return result;
-  });
-}
-
-function gradeChecks(lab: Lab, step: "check" | "stage", grade: (check: CheckName) => Promise<Result>): Promise<Result> {
-  const gradeOne = (check: CheckName) => {
-    send({ step, checksPassed: lab.checks.findIndex((each) => each.check === check) });
-    return grade(check);
-  };
-  return gradeStages(lab, null, gradeOne, follower);
+  }
+  const gradeAll = (cases: Cases) =>
+    gradeStages(lab, { progress: noProgress }, (check) => gradeStage(check, cases), follower);
+  const verdict = await gradeAll(usualCases);
+  if (seed === null || !isPassed(verdict)) return verdict;
+  return { ...(await gradeAll({ firstSeed: seed, runs: longerCommandRuns })), isOfLongerSearch: true };
 }
 
 /** A confined program runs in a copy of its folder. */

@@ -3,26 +3,33 @@
 import { groupBy } from "../../../device/lists.ts";
 import { printable } from "../../../device/printable.ts";
 import type { Submission } from "./submissions.ts";
-import type { JudgedSubmission, Verdict } from "./verdicts.ts";
 
-/** One learner's result in one lab. `source` is the version that counts. */
-type Cell = Omit<Verdict, "result"> & { readonly result: Verdict["result"] | "not handed in"; readonly source: string };
+/** One learner's result in one lab. */
+export type Verdict = {
+  readonly lab: number;
+  readonly isPassed: boolean;
+  readonly result: "passed" | "failed" | "not graded" | "not handed in";
+  /** The line for the terminal. */
+  readonly text: string;
+  /** Checks run in their order, up to the first that fails. */
+  readonly checksPassed: number;
+  readonly checks: number;
+  /** Why it failed or was not graded, in one line; `null` if it passed. */
+  readonly reason: string | null;
+  /** The version that was graded. */
+  readonly source: string;
+};
 
-/** One learner's results. */
-export type Graded = Omit<Submission, "labs"> & { readonly labs: readonly Cell[]; readonly isConfined: boolean };
+/** One learner's results. `isConfined` is false if they were graded without the sandbox. */
+export type Graded = Omit<Submission, "labs"> & { readonly labs: readonly Verdict[]; readonly isConfined: boolean };
 
 /** The best version of a lab counts, because exports lose the files' dates. */
-export function gradedOf({ submission, verdicts, isConfined }: JudgedSubmission): Graded {
-  const cells = verdicts.map((verdict, at): Cell => {
-    const { source = "", isUntouched = false } = submission.labs[at] ?? {};
-    if (verdict.isPassed || !isUntouched) return { ...verdict, source };
-    return { ...verdict, result: "not handed in", reason: "The starting file is unchanged.", source };
-  });
+export function gradedOf(submission: Submission, verdicts: readonly Verdict[], isConfined: boolean): Graded {
   // A version that was not graded may be better than any that failed.
-  const rankOf = ({ result, checksPassed, checks }: Cell) =>
+  const rankOf = ({ result, checksPassed, checks }: Verdict) =>
     ({ passed: Infinity, "not graded": checks, failed: checksPassed, "not handed in": -1 })[result];
   const notes = [...submission.notes];
-  const labs = Array.from(groupBy(cells, ({ lab }) => lab).values(), (own) => {
+  const labs = Array.from(groupBy(verdicts, ({ lab }) => lab).values(), (own) => {
     const best = own.reduce((a, b) => (rankOf(b) > rankOf(a) ? b : a));
     if (own.length > 1) notes.push(`Lab ${best.lab} is there ${own.length} times. The best counts: ${best.source}.`);
     return best;

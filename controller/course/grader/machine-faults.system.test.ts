@@ -6,10 +6,12 @@ import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { commandText } from "../../base/command-text.ts";
+import { orElse } from "../../base/file-system.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
+import { familyOf } from "../../tester/programs/process/meter.ts";
 import { findLab } from "../lab-folders.ts";
 import { readProgram } from "../lab-programs.ts";
 import type { Graded } from "./grades.ts";
@@ -103,6 +105,17 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
     expect((await grade(withTemporaryDisk("20m"), learner)).results).toEqual([
       expect.stringMatching(/^not graded: The disk .* is full/),
     ]);
+  });
+
+  test("given a judge that is killed from outside, then the lab is not graded, but one that its watchdog ends fails", async () => {
+    write("hangs/lease.ts", "const f = (n) => n && f(n - 1) + f(n - 1); export const leaseUntil = () => f(99);");
+    expect((await grade([], "hangs")).results).toEqual([expect.stringMatching(/^failed: .* did not return in time/)]);
+
+    const grading = grade([], "hangs");
+    const commandOf = (pid: number) => orElse(() => readFileSync(`/proc/${pid}/cmdline`, "utf8"), "");
+    const findJudge = () => familyOf(process.pid).find((pid) => /^node\0.*\0judge\.mjs\0$/.test(commandOf(pid)));
+    process.kill(await vi.waitUntil(findJudge, { timeout: 60_000 }), "SIGKILL");
+    expect((await grading).results).toEqual([expect.stringMatching(/^not graded: The process for the checks ended/)]);
   });
 
   test("a confined Node.js has its shared libraries, but not the files beside them", async () => {

@@ -15,7 +15,7 @@ import { type Share, sharesOf, typedNameOf } from "./layout.ts";
 import { type NotGraded, notGradedAfter } from "./machine-faults.ts";
 
 /** A lab's folder at `path`, which was handed in as `source`. With `notGraded`, the folder could not be written. */
-type Version = {
+export type Version = {
   readonly lab: Lab;
   readonly path: string;
   readonly source: string;

@@ -8,7 +8,7 @@ import { createTestShell } from "../../base/shell.fixture.ts";
 import { whyUnconfined } from "../judge/confinement.ts";
 import { findLab } from "../lab-folders.ts";
 import { readProgram } from "../lab-programs.ts";
-import type { Verdict } from "./verdicts.ts";
+import type { Verdict } from "./grades.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);

@@ -8,40 +8,19 @@ import { orElse, removePath } from "../../base/file-system.ts";
 import { createProgressBar } from "../../base/progress.ts";
 import type { Shell } from "../../base/shell.ts";
 import { limits } from "../judge/confinement.ts";
-import type { Lab } from "../lab.ts";
 import { Grader, type Judged } from "./grader.ts";
 import { type GradingOptions, prepareGrading } from "./grader-setup.ts";
-import type { Submission } from "./submissions.ts";
-
-/** One learner's result in one lab. */
-export type Verdict = {
-  readonly lab: number;
-  readonly isPassed: boolean;
-  readonly result: "passed" | "failed" | "not graded";
-  /** The line for the terminal. */
-  readonly text: string;
-  /** Checks run in their order, up to the first that fails. */
-  readonly checksPassed: number;
-  readonly checks: number;
-  /** Why it failed or was not graded, in one line; `null` if it passed. */
-  readonly reason: string | null;
-};
-
-/** A verdict for each of a submission's labs. `isConfined` is false if they were graded without the sandbox. */
-export type JudgedSubmission = {
-  readonly submission: Submission;
-  readonly verdicts: readonly Verdict[];
-  readonly isConfined: boolean;
-};
+import { type Graded, gradedOf, type Verdict } from "./grades.ts";
+import type { Submission, Version } from "./submissions.ts";
 
 const reasonLengthMax = 1_000;
 
-/** Yields each submission with a verdict for each of its labs, in the given order. Ends early at Ctrl-C. */
+/** Yields the results of each submission, in the given order. Ends early at Ctrl-C. */
 export async function* judgeSubmissions(
   shell: Shell,
   submissions: readonly Submission[],
   options: GradingOptions,
-): AsyncGenerator<JudgedSubmission> {
+): AsyncGenerator<Graded> {
   const interruption = shell.noteInterruption();
   const bar = createProgressBar(shell.err, "Grading");
   const scratch = realpathSync(mkdtempSync(join(tmpdir(), "adrift-grading-")));
@@ -59,17 +38,17 @@ export async function* judgeSubmissions(
       const verdicts: Verdict[] = [];
       const grader = new Grader(cleanup);
       const own = join(scratch, `submission-${at}`);
-      for (const { lab, path, notGraded } of submission.labs) {
+      for (const version of submission.labs) {
         if (isCancelled()) break;
-        const task = notGraded ?? { ...setup, lab, path, scratch: own };
+        const task = version.notGraded ?? { ...setup, lab: version.lab, path: version.path, scratch: own };
         const outcome = "cause" in task ? { result: task, checksPassed: 0 } : await grader.grade(task, isCancelled);
-        verdicts.push(verdictOf(lab, outcome));
+        verdicts.push(verdictOf(version, outcome));
         done += 1;
       }
       grader.close();
       // A program may leave files that cannot be removed, which must not end the grading.
       orElse(() => removePath(own), undefined);
-      return { submission, verdicts, isConfined };
+      return gradedOf(submission, verdicts, isConfined);
     });
     for await (const each of judged) {
       bar.clear();
@@ -95,42 +74,26 @@ function severalAtATime<Item, Done>(
   });
 }
 
-function verdictOf({ number, title, checks }: Lab, { result, checksPassed }: Judged): Verdict {
-  const total = checks.length;
-  const passed: Verdict = {
-    lab: number,
-    isPassed: true,
-    result: "passed",
-    text: title,
-    checksPassed: total,
-    checks: total,
-    reason: null,
-  };
-  const failed = (heading: string, why: string): Verdict => {
-    const reason = why.trim().slice(0, reasonLengthMax);
-    return {
-      ...passed,
-      isPassed: false,
-      result: "failed",
-      text: heading + reason,
-      checksPassed,
-      reason: reason.replaceAll(/\s+/g, " "),
-    };
-  };
-  if ("cause" in result) return { ...failed("", result.cause), result: "not graded" };
-  const search = result.isOfLongerSearch ? "Only in the longer search: " : "";
-  if ("problem" in result)
-    return failed("", `${search}${result.place ?? ""} ${result.problem} ${result.output?.at(-1) ?? ""}`);
-  const { failure } = result;
-  if (failure === null)
-    return result.isOfLongerSearch ? { ...passed, text: `${title} (also in the longer search)` } : passed;
-  const at = checks.findIndex(({ check }) => check === failure.check);
-  const name = checks[at]?.name;
-  const where = failure.place ? `${name}, ${failure.place}` : name;
+function verdictOf({ lab, source, isUntouched }: Version, { result: found, checksPassed }: Judged): Verdict {
+  const { number, title, checks } = lab;
+  function verdict(result: Verdict["result"], heading: string, why: string, passed = checksPassed): Verdict {
+    const isPassed = result === "passed";
+    const words = why.trim().slice(0, reasonLengthMax);
+    const row = { lab: number, isPassed, result, text: heading + words, checksPassed: passed, checks: checks.length };
+    if (isPassed) return { ...row, reason: null, source };
+    if (isUntouched) return { ...row, result: "not handed in", reason: "The starting file is unchanged.", source };
+    return { ...row, reason: words.replaceAll(/\s+/g, " "), source };
+  }
+  if ("cause" in found) return verdict("not graded", "", found.cause);
+  const search = found.isOfLongerSearch ? "Only in the longer search: " : "";
+  if ("problem" in found)
+    return verdict("failed", "", `${search}${found.place ?? ""} ${found.problem} ${found.output?.at(-1) ?? ""}`);
+  const { failure } = found;
+  const remark = found.isOfLongerSearch ? " (also in the longer search)" : "";
+  if (failure === null) return verdict("passed", title + remark, "", checks.length);
   // The random cases of an earlier check run after the last check.
-  const verdict = {
-    ...failed(`${title}: `, `${search}${where}: ${failure.problem} (${failure.found})`),
-    checksPassed: at,
-  };
-  return failure.isUnexplained === true ? { ...verdict, result: "not graded" } : verdict;
+  const at = checks.findIndex(({ check }) => check === failure.check);
+  const where = failure.place ? `${checks[at]?.name}, ${failure.place}` : checks[at]?.name;
+  const why = `${search}${where}: ${failure.problem} (${failure.found})`;
+  return verdict(failure.isUnexplained === true ? "not graded" : "failed", `${title}: `, why, at);
 }

@@ -83,10 +83,10 @@ test.each([
 
 test("given a run that waits for a debugger, when the command is killed, then the run ends too", async () => {
   const program = `
-    import { DebuggedRun } from "./debugged-run.ts";
+    import { startDebuggedRun } from "./debugged-run.ts";
     const bundle = { code: "", map: '{"sources":[],"mappings":""}' };
     const failure = { check: "reliable", again: { seed: null, surprises: [] } };
-    const { address } = await DebuggedRun.start({ bundle, folder: ".", failure, places: [] });
+    const { address } = await startDebuggedRun({ bundle, folder: ".", failure, places: [] });
     console.log(address);
   `;
   const command = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "--eval", program], {

@@ -16,36 +16,19 @@ export type DebuggedCase = {
   readonly places: readonly string[];
 };
 
+/** A run that waits for a debugger at `address`, and then stops at the learner's lines. `child` also ends while it is paused. */
+export type DebuggedRun = { readonly address: string; readonly child: Child<DebuggedCase, "ready"> };
+
 /** Node's default inspector port, which debuggers try first. */
 const usualPort = 9_229;
 
-/** A run that waits for a debugger, and then stops at the learner's lines. */
-export class DebuggedRun {
-  /** Where debuggers can attach. */
-  readonly address: string;
-  readonly #child: Child<DebuggedCase, "ready">;
-
-  private constructor(given: DebuggedCase, port: number) {
-    this.address = `127.0.0.1:${port}`;
-    // Editors read the port from the command line. The process opens it when it is ready.
-    this.#child = new Child(startProcess("debugged-process", [`--inspect-port=${port}`]), { hasOwnGroup: true });
-    this.#child.send(given);
-  }
-
-  /** Resolves when a debugger can attach. */
-  static async start(given: DebuggedCase): Promise<DebuggedRun> {
-    const run = new DebuggedRun(given, await portsFrom(usualPort)());
-    await run.#child.receive();
-    return run;
-  }
-
-  /** Whether the run is over, or was ended. */
-  get hasEnded(): boolean {
-    return this.#child.endedWith !== null;
-  }
-
-  /** Ends the run, even if it is paused in a debugger. */
-  end(): void {
-    void this.#child.end();
-  }
+/** Resolves when a debugger can attach. */
+export async function startDebuggedRun(given: DebuggedCase): Promise<DebuggedRun> {
+  const port = await portsFrom(usualPort)();
+  // Editors read the port from the command line. The process opens it when it is ready.
+  const started = startProcess("debugged-process", [`--inspect-port=${port}`]);
+  const child = new Child<DebuggedCase, "ready">(started, { hasOwnGroup: true });
+  child.send(given);
+  await child.receive();
+  return { address: `127.0.0.1:${port}`, child };
 }

@@ -7,37 +7,20 @@ import type { Findings } from "../steps/finding.ts";
 import type { Play } from "../trace/play.ts";
 import type { Trace } from "../trace/trace.ts";
 
-/** Runs all checks, up to the first that fails. */
-type GradeJob = {
-  readonly kind: "grade";
-  readonly bundle: Bundle;
-  readonly checks: readonly CheckName[];
-  readonly earlier: EarlierFailure | null;
-};
+/** What a judge does with a learner's script. */
+export type Job = Task & { readonly bundle: Bundle };
 
-/** Tries a round of random cases, for the checks that have passed. */
-type SeedsJob = {
-  readonly kind: "seeds";
-  readonly bundle: Bundle;
-  readonly passed: readonly CheckResult[];
-  readonly round: number;
-};
-
-/** Records the run of a failure, or without one an ordinary run. */
-type TraceJob = {
-  readonly kind: "trace";
-  readonly bundle: Bundle;
-  readonly check: CheckName;
-  readonly failure: LabFailure | null;
-};
-
-/** Plays the moves of a run that was taken over. */
-type PlayJob = { readonly kind: "play"; readonly bundle: Bundle; readonly check: CheckName; readonly play: Play };
-
-/** Runs the checks of single instructions. */
-type StepsJob = { readonly kind: "steps"; readonly bundle: Bundle; readonly names: readonly string[] };
-
-export type Job = GradeJob | SeedsJob | TraceJob | PlayJob | StepsJob;
+type Task =
+  /** Runs checks, up to the first that fails. */
+  | { readonly kind: "grade"; readonly checks: readonly CheckName[]; readonly earlier: EarlierFailure | null }
+  /** Tries a round of random cases, for the checks that have passed. */
+  | { readonly kind: "seeds"; readonly passed: readonly CheckResult[]; readonly round: number }
+  /** Records the run of a failure, or without one an ordinary run. */
+  | { readonly kind: "trace"; readonly check: CheckName; readonly failure: LabFailure | null }
+  /** Plays the moves of a run that was taken over. */
+  | { readonly kind: "play"; readonly check: CheckName; readonly play: Play }
+  /** Runs the checks of single instructions. */
+  | { readonly kind: "steps"; readonly names: readonly string[] };
 
 type Traced = { readonly trace: Trace | null };
 type Answers = {

@@ -11,66 +11,64 @@ import { hardening } from "./realm.ts";
 /** The watchdog acts earlier, so that it can report the line. */
 const heapMaxMb = 1_500;
 
-type Start = (nodeOptions: readonly string[]) => ChildProcess;
+/** How a judge's processes begin, and what their crash means. */
+export type Launcher = {
+  start(nodeOptions: readonly string[]): ChildProcess;
+  /** Called if a job's process has ended without a report of its watchdog. Throws unless the learner's code is at fault. */
+  onCrash?(child: Child<Job, JudgeMessage>): void;
+};
 
 /** Judges code, one job at a time. A process takes seconds to start, so a spare can stand by in case of a crash. */
 export class Judge {
   #process: JudgeProcess;
-  readonly #start: Start;
+  readonly #launcher: Launcher;
   #spare: JudgeProcess | null = null;
   readonly #hasSpare: boolean;
 
   /** @param hasSpare Whether to keep a spare process ready, for interactive use. */
-  constructor(hasSpare: boolean, start: Start = (options) => startProcess("judge-process", options)) {
-    this.#start = start;
-    this.#process = new JudgeProcess(start);
+  constructor(hasSpare: boolean, launcher: Launcher = { start: (options) => startProcess("judge-process", options) }) {
+    this.#launcher = launcher;
+    this.#process = new JudgeProcess(launcher);
     this.#hasSpare = hasSpare;
   }
 
   /** Resolves with the result, or with the mistake that ended the process. */
   async ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>> {
-    const answer = await this.#process.ask(job);
-    if (this.#process.child.endedWith !== null) {
-      this.#process = this.#spare ?? new JudgeProcess(this.#start);
+    const child = this.#process;
+    child.send(job);
+    const message = await child.receive();
+    if (message?.kind === "fault") throw new Error(message.stack);
+    if (message === null && child.report === "") this.#launcher.onCrash?.(child);
+    if (child.endedWith !== null) {
+      this.#process = this.#spare ?? new JudgeProcess(this.#launcher);
       this.#spare = null;
     }
-    if (this.#hasSpare) this.#spare ??= new JudgeProcess(this.#start);
-    return answer as AnswerTo<Given>;
+    if (this.#hasSpare) this.#spare ??= new JudgeProcess(this.#launcher);
+    return message === null ? explainEnd(child.report, job.bundle) : (message.answer as AnswerTo<Given>);
   }
 
   /** Ends the process of the running job, whose answer is then meaningless. */
   interrupt(): void {
-    void this.#process.child.end();
+    void this.#process.end();
   }
 
   /** Ends all processes, including those that the learner's code started. */
   close(): void {
-    void this.#process.child.end();
-    void this.#spare?.child.end();
+    void this.#process.end();
+    void this.#spare?.end();
   }
 }
 
-class JudgeProcess {
-  readonly child: Child<Job, JudgeMessage>;
+class JudgeProcess extends Child<Job, JudgeMessage> {
   /** What the watchdog has written. */
-  #report = "";
+  report = "";
 
-  constructor(start: Start) {
-    this.child = new Child(
-      start([...hardening, `--max-old-space-size=${heapMaxMb}`, `--stack-trace-limit=${stackFramesMax}`]),
-      { hasOwnGroup: true },
-    );
-    this.child.process.stdio[3]?.on("data", (piece: Buffer) => {
-      this.#report += piece.toString();
+  constructor(launcher: Launcher) {
+    const options = [...hardening, `--max-old-space-size=${heapMaxMb}`, `--stack-trace-limit=${stackFramesMax}`];
+    super(launcher.start(options), { hasOwnGroup: true });
+    this.process.stdio[3]?.on("data", (piece: Buffer) => {
+      this.report += piece.toString();
     });
-  }
-
-  async ask(job: Job): Promise<AnswerTo<Job>> {
-    this.child.send(job);
-    const message = await this.child.receive();
-    if (message?.kind === "answer") return message.answer;
-    if (message?.kind === "fault") throw new Error(message.stack);
-    return explainEnd(this.#report, job.bundle);
   }
 }
 

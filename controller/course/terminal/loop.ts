@@ -10,11 +10,11 @@ import { terminal } from "../../base/terminal.ts";
 import { listed } from "../../base/words.ts";
 import type { Grade, LabFailure } from "../grade.ts";
 import type { Hint } from "../hint.ts";
-import { DebuggedRun } from "../judge/debugged-run.ts";
+import { type DebuggedRun, startDebuggedRun } from "../judge/debugged-run.ts";
 import type { Lab, LabCheck } from "../lab.ts";
 import { fileIn } from "../lab-programs.ts";
 import { isExperiment } from "../script/experiment-bundle.ts";
-import { failureIn, type Result, type Session } from "../session.ts";
+import { failureIn, isPassed, type Result, type Session } from "../session.ts";
 import type { Instruction } from "../steps/instruction.ts";
 import { readInstructions } from "../steps/read-instructions.ts";
 import { ticksOf } from "../steps/ticks.ts";
@@ -136,7 +136,7 @@ class Loop {
 
   /** Ends the run that waits for a debugger, if there is one. */
   endDebugging(): void {
-    this.#debugged?.end();
+    void this.#debugged?.child.end();
     this.#debugged = null;
   }
 
@@ -195,7 +195,7 @@ class Loop {
     const key = this.#setting.keyboard.read();
     if (key === "q") this.#hasQuit = true;
     else if (key !== null) await this.#press(key);
-    if (this.#debugged?.hasEnded !== true) return;
+    if (this.#debugged === null || this.#debugged.child.endedWith === null) return;
     this.#debugged = null;
     this.#write("\nThe run for the debugger has ended.\n");
     this.#writeKeys();
@@ -211,7 +211,7 @@ class Loop {
     this.#hintsShown = 0;
     const open = this.#instructions.slice(ticksOf(this.#instructions, failure).current);
     this.#steps = this.#stage === null ? open.filter(({ check }) => check === failure?.check) : [];
-    this.#isPassed = "results" in result && failure === null;
+    this.#isPassed = isPassed(result);
     this.#noteProgress(failure);
     this.#draw(result, "");
     screen.write(note);
@@ -252,7 +252,7 @@ class Loop {
     } else if (key === "p" && this.#failure !== null) {
       await this.#showRun(this.#failure);
     } else if (key === "d" && this.#debugged !== null) {
-      this.#debugged.end();
+      void this.#debugged.child.end();
     } else if (key === "d" && this.#failure !== null && workspace.command === null) {
       await this.#debug(this.#failure);
     } else if (key === "a" && this.#isPassed) {
@@ -285,7 +285,7 @@ class Loop {
     if ("problem" in bundle) return;
     this.#write("\nStarting …");
     const places = [...new Set(failure.story.flatMap(({ place }) => place ?? []))];
-    this.#debugged = await DebuggedRun.start({ bundle, folder: workspace.path, failure, places });
+    this.#debugged = await startDebuggedRun({ bundle, folder: workspace.path, failure, places });
     this.#write(`${terminal.toLineStart}${debuggerText(this.#debugged.address, places, page)}`);
     this.#writeKeys();
   }

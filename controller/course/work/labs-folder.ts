@@ -65,11 +65,7 @@ export class LabsFolder {
 
   /** Whether the page may use a lab folder. */
   shares(id: string): boolean {
-    try {
-      return this.#workspace(id).exists;
-    } catch {
-      return false;
-    }
+    return orElse(() => this.#workspace(id).exists, false);
   }
 
   /** A lab's earlier versions. */

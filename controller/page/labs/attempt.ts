@@ -5,7 +5,7 @@ import { messageOf } from "../../../device/errors.ts";
 import type { Grade, LabFailure } from "../../course/grade.ts";
 import type { CheckName } from "../../course/labs/checks.ts";
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
-import { LabSession, type Result } from "../../course/session.ts";
+import { isPassed, LabSession, type Result } from "../../course/session.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import type { Reason } from "../../course/work/versions.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
@@ -74,8 +74,7 @@ export class Attempt {
   }
 
   get isPassed(): boolean {
-    const result = this.result.value;
-    return result !== null && "results" in result && result.failure === null;
+    return isPassed(this.result.value);
   }
 
   /** Whether the player shows newer code than `result` is about. */

@@ -1,7 +1,7 @@
 /** A learner's desk in the tab. The browser keeps the code between two visits. */
 
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
-import type { Desk, Progress } from "../../course/session.ts";
+import { type Desk, noProgress, type Progress } from "../../course/session.ts";
 import { onDisk, type Reason } from "../../course/work/versions.ts";
 import { keep, readKept, stateOfStep } from "../tab/progress.ts";
 import { changeCode, startOf } from "./store/code.ts";
@@ -52,7 +52,7 @@ export class TabDesk implements Desk {
   }
 
   get progress(): Progress {
-    return readKept(this.#subject).progress ?? { isPassed: false, earlier: null };
+    return readKept(this.#subject).progress ?? noProgress;
   }
 
   set progress(progress: Progress) {

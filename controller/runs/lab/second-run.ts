@@ -6,6 +6,9 @@ import { parseBench } from "../../../hardware/bench.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { UserError } from "../../base/shell.ts";
 import { gapOf } from "../../course/labs/03-cut-the-leaders-cable/gap.ts";
+import type { SecondRun } from "../../course/labs/03-cut-the-leaders-cable/learners-experiment.ts";
+import { realRunsFile } from "../../course/labs/20-the-real-thing/real-servers.ts";
+import { secondRunFile } from "../../course/script/experiment-bundle.ts";
 import type { Workspace } from "../../course/workspace.ts";
 import { concludeFromEvents } from "../../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
@@ -28,13 +31,18 @@ export function createRunWatch(workspace: Workspace, folder: string): () => void
       const changedMs = statSync(record, { throwIfNoEntry: false })?.mtimeMs ?? 0;
       if (changedMs === seenMs) return;
       seenMs = changedMs;
-      if (workspace.hasAdapters) workspace.keepRealRuns(findRealRuns(folder));
+      if (workspace.hasAdapters) keepRealRuns(workspace, folder);
       else keepGap(workspace, folder);
     } catch (error) {
       // There may be no run yet.
       if (!(error instanceof UserError)) throw error;
     }
   };
+}
+
+function keepRealRuns(workspace: Workspace, folder: string): void {
+  const runs = findRealRuns(folder);
+  if (runs.length > 0) workspace.store(realRunsFile, runs);
 }
 
 function keepGap(workspace: Workspace, folder: string): void {
@@ -47,5 +55,5 @@ function keepGap(workspace: Workspace, folder: string): void {
   const run = { ...record, history: parseLines<HistoryEvent>(kept, "history") };
   const events = parseLines<RunEvent>(kept, "events");
   const gap = gapOf(concludeFromEvents(parseExperiment(file.text, file.name, file), bench, run, events));
-  if (gap !== null) workspace.keepSecondRun({ text: file.text, kind: record.kind, gap });
+  if (gap !== null) workspace.store(secondRunFile, { text: file.text, kind: record.kind, gap } satisfies SecondRun);
 }
