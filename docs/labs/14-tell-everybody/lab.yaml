@@ -42,12 +42,12 @@ checks:
         hint: |
           n1 sends to n2, n2 sends to n1, n1 sends to n2 … What must a node remember, so that it forwards each message only once?
       waits-for-all:
-        when: '^(?![^]*(and so on|any text|A minority|All other messages|one message each))[^]*but n1 never delivered'
+        when: '^(?![^]*(each node to the next|any text|A minority|All other messages|one message each))[^]*but n1 never delivered'
         hint: |
           One node is dead, and n1 waits for it forever. For how many nodes may it wait at most, if one of three can die?
       counts-copies:
         code: length
-        when: '^(?![^]*(and so on|any text|A minority|All other messages|one message each))[^]*never delivered'
+        when: '^(?![^]*(each node to the next|any text|A minority|All other messages|one message each))[^]*never delivered'
         hint: |
           A node has received the message once, and waits for another copy. It never comes, because the third node is dead.
           But how many nodes have the message when the first copy arrives? Count nodes, not copies.
@@ -78,7 +78,7 @@ mistakes:
       Your code works with most strings, but not with these. `if (text)` is false for "", and
       a shortened or changed string can equal another one. A `Map` or a `Set` of whole strings has none of these problems.
   stops-forwarding:
-    when: and so on
+    when: from each node to the next
     hint: |
       Your code works with a few nodes, but not with more. Is there a limit to how often a message is forwarded, or to how many
       nodes? What ends the forwarding even without such a limit?
