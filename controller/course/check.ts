@@ -1,7 +1,6 @@
 /** What a lab checks in a learner's code. */
 
 import type { Json } from "../../device/json.ts";
-import { count, ordinal } from "../base/words.ts";
 import type { Library } from "../check/raft/wording.ts";
 import type { Figure } from "../experiment/report/figure.ts";
 import type { Drawing } from "./narration/surprise-drawing.ts";
@@ -122,8 +121,8 @@ export type Facts = {
   readonly countsSurprises?: boolean;
 };
 
-/** What a judge finds: a sentence, or one with the nodes that are stuck. */
-export type Problem = string | ({ readonly problem: string } & Pick<Facts, "stuck">);
+/** What a judge finds: a sentence, perhaps with the promise that it breaks, or the nodes that are stuck. */
+export type Problem = string | (Pick<Failure, "problem" | "promise"> & Pick<Facts, "stuck">);
 
 /** Something that happened, and the learner's line that did it, such as `tell.ts:12`. */
 export type Sentence = {
@@ -136,13 +135,15 @@ export type Sentence = {
 };
 
 /** The fields of a failure with this problem. */
-export function stated(found: Problem): Pick<Failure, "problem" | "facts"> {
-  return typeof found === "string" ? { problem: found } : { problem: found.problem, facts: { stuck: found.stuck } };
+export function stated(found: Problem): Pick<Failure, "problem" | "promise" | "facts"> {
+  if (typeof found === "string") return { problem: found };
+  const { problem, promise, stuck } = found;
+  return { problem, ...(promise !== undefined && { promise }), facts: { stuck } };
 }
 
-/** The result of a search that has found this failure. */
-export function outcomeOf(failure: Failure): Outcome {
-  return { summary: failure.found, failure };
+/** The result of a search. `summary` is for one that has found no failure. */
+export function outcomeOf(failure: Failure | null, summary = ""): Outcome {
+  return { summary: failure?.found ?? summary, failure };
 }
 
 /** A failure as `--json` prints it. */
@@ -162,18 +163,4 @@ export function cluesOf({ causes, absentFields: steps }: Failure): readonly NonN
 /** A story that names none of the learner's lines. */
 export function plainStory(texts: readonly string[]): readonly Sentence[] {
   return texts.map((text) => ({ text, place: null }));
-}
-
-/** Tries cases in their order, up to the first that fails; `null` if none does. @param what what a case is called */
-export function firstFailure<Case>(
-  cases: readonly Case[],
-  what: string,
-  failureOf: (each: Case, place: number) => Failure | null,
-): Outcome | null {
-  for (const [place, each] of cases.entries()) {
-    const failure = failureOf(each, place);
-    const found = `in the ${ordinal(place + 1)} of ${count(cases.length, what)}`;
-    if (failure !== null) return { summary: found, failure: { ...failure, found } };
-  }
-  return null;
 }

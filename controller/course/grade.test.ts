@@ -24,7 +24,7 @@ test("given a function that throws a string, then its check fails", () => {
 
 test("given threads with more orders of steps than are tried, then the result does not speak of all orders", () => {
   const code = `exports.default = function* ({ load, add, store, lock, unlock }) {
-    for (const name of ["a", "b", "c", "d"]) yield load(name);
+    for (const name of "abcdef") yield load(name);
     yield lock();
     yield store("counter", yield add(yield load("counter"), 1));
     yield unlock();

@@ -29,14 +29,18 @@ export type Lie = ReadonlyMap<string, readonly Json[]>;
 export type HonestViews = ReadonlyMap<string, Body>;
 
 /** The result of a search. */
-export type LieSearch = {
+export type LieSearch<Problem = string> = {
   /** The number of lies that were tried. */
   readonly lies: number;
-  readonly failure: { readonly lie: Lie; readonly problem: string } | null;
+  readonly failure: { readonly lie: Lie; readonly problem: Problem } | null;
 };
 
 /** Looks for the smallest lie after which `judge` finds something wrong. `program` is that of the honest nodes. */
-export function findLie(program: Program, lying: LyingCase, judge: (views: HonestViews) => string | null): LieSearch {
+export function findLie<Problem>(
+  program: Program,
+  lying: LyingCase,
+  judge: (views: HonestViews) => Problem | null,
+): LieSearch<Problem> {
   const withClient = lying.request === undefined ? [] : [lying.request.node];
   const others = lying.ids.filter((id) => id !== lying.liar && !withClient.includes(id));
   const honest = [...withClient, ...others];

@@ -63,7 +63,7 @@ export function surpriseDrawing(run: SmallRun, moments: readonly Moment[], narra
   const startX = 12 + Math.max(...ids.map(({ length }) => length)) * letterWidth * 1.1;
   const { xOf, endX } = layOutTime(startX + markWidth / 2, [...steps, ...flights].flatMap(timesOf), steps);
   const yOf = (id: string) => top + ids.indexOf(id) * rowHeight;
-  const remarks = ids.map((id) => narrator.remark(run, id));
+  const remarks = ids.map((id) => narrator.remark?.(run, id) ?? "");
   const width = Math.max(endX, ...remarks.map((remark) => startX + remark.length * letterWidth));
 
   const messages = new Map(flights.map((flight) => [flight, drawMessage(flight, xOf, yOf)]));

@@ -3,7 +3,8 @@ import { asNode, fifo, reliable } from "../../../device/algorithms/broadcast/ind
 import type { Program } from "../../../device/node/index.ts";
 import { findSmallestFailure, momentsOf } from "../../../sim/nodes/surprises.ts";
 import type { BroadcastPromise } from "../../check/workloads/orders.ts";
-import { broadcastCase, broadcastJudge } from "../labs/14-tell-everybody/broadcast-cases.ts";
+import { broadcastCase } from "../labs/14-tell-everybody/broadcast-cases.fixture.ts";
+import { broadcastJudge } from "../labs/14-tell-everybody/broadcast-cases.ts";
 import { broadcastNarrator } from "../labs/14-tell-everybody/broadcast-narrator.ts";
 import { searchText, surpriseStory } from "./surprise-story.ts";
 

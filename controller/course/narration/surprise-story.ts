@@ -17,17 +17,17 @@ import { capitalized, count, listed, ordinal } from "../../base/words.ts";
 
 /** The wording for one kind of case. */
 export type Narrator = {
-  /** What a node has done if its clients see `now` instead of `before`. Example: `delivers "A"`. */
-  readonly view: (before: Body, now: Body) => Deed | null;
+  /** What a node has done if its clients see `now` instead of `before`. A view's `place` is the learner's line that did it. */
+  readonly view?: (before: Body, now: Body) => Deed | null;
   /** What a node has done if it answers this call. */
-  readonly answer: (call: Call) => Deed | null;
+  readonly answer?: (call: Call) => Deed | null;
   /** What a message between nodes is about. Example: `"A"`. */
   readonly topic: (message: Message) => string;
   /** What is remarkable about a node at the end, or an empty text. Example: `never delivers "A"`. */
-  readonly remark: (run: SmallRun, node: string) => string;
+  readonly remark?: (run: SmallRun, node: string) => string;
 };
 
-/** Something that a node did: a label for its row, and a part of a sentence. */
+/** Something that a node did: a label for its row, and a part of a sentence, such as `delivers "A"`. */
 export type Deed = { readonly label: string; readonly text: string };
 
 /** The rows and the sentences of a story. */
@@ -46,7 +46,7 @@ export function surpriseStory(run: SmallRun, moments: readonly Moment[], narrato
     const cells = columns.slice(0, end + 1).map(({ node: owner, mark }) => {
       return owner === node ? `──${mark} ` : "─".repeat(mark.length + 3);
     });
-    const remark = narrator.remark(run, node);
+    const remark = narrator.remark?.(run, node) ?? "";
     return `${node.padEnd(width)}  ${cells.join("")}${run.dead.has(node) ? "" : "──"}${remark && `  ${remark}`}`.trimEnd();
   });
   return { rows, sentences: steps.map(({ text }) => text) };
@@ -62,8 +62,8 @@ export function searchText({ runs, failure }: Search<unknown>, surprisesMax: num
 export function stepOf(moment: Moment, run: SmallRun, narrator: Narrator): Step | null {
   if (moment.kind === "surprise") return surpriseStep(moment.place, narrator);
   const node = moment.kind === "answer" ? moment.call.node : moment.node;
-  const deed = moment.kind === "answer" ? narrator.answer(moment.call) : narrator.view(moment.before, moment.now);
-  if (deed === null) return null;
+  const deed = moment.kind === "answer" ? narrator.answer?.(moment.call) : narrator.view?.(moment.before, moment.now);
+  if (!deed) return null;
   // What a dead node did still counts, because a client observed it.
   const witness = moment.kind === "view" && run.dead.has(node) ? ", and a client reads it" : "";
   return { node, mark: `● ${deed.label}`, label: deed.label, text: `${node} ${deed.text}${witness}.` };

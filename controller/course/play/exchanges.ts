@@ -1,7 +1,7 @@
 /** For labs whose code never sends by itself: a person asks a node to send, and the lab carries the message. */
 
 import type { Body } from "../../../device/node/index.ts";
-import type { Move } from "../trace/play.ts";
+import type { Move, Play } from "../trace/play.ts";
 import { MessageIds } from "../trace/tape.ts";
 import type { Offer } from "./rules.ts";
 
@@ -21,15 +21,21 @@ export function sendOffers(node: string, ids: readonly string[]): readonly Offer
   return ids.filter((id) => id !== node).map((to) => ({ label: `send to ${to}`, body: askToSend(node, to).body }));
 }
 
-/** The moves of a run in which all messages between nodes have this type. */
-export function movesOf(ids: readonly string[], type: string, exchanges: readonly Exchange[]): readonly Move[] {
+/** The run in which all messages between nodes have this type. Of all `nodes`, only `ids` act. */
+export function playOfExchanges(
+  ids: readonly string[],
+  nodes: number,
+  type: string,
+  exchanges: readonly Exchange[],
+): Play {
   const messageIds = new MessageIds();
   const sent = new Map<Asking, string>();
   for (const id of ids) messageIds.restart(id);
-  return exchanges.map((exchange) => {
+  const moves = exchanges.map((exchange): Move => {
     if ("arrivalOf" in exchange) return { kind: "deliver", message: sent.get(exchange.arrivalOf) ?? "" };
     const { node, body } = exchange;
     if (body.type === "send") sent.set(exchange, messageIds.of({ src: node, dest: body["to"], body: { type } }));
     return { kind: "request", client: "c1", node, body };
   });
+  return { ids, given: nodes, seed: 1, moves };
 }

@@ -3,65 +3,46 @@
  * move. No state is copied: to go back, or to try other code, the moves are played again.
  */
 
-import type { Message } from "../../../device/node/index.ts";
-import { cableBetween, type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
+import { cableBetween, type Flight } from "../../../sim/nodes/nodes.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Action, Choices, Move, NodeChoices, Play } from "../trace/play.ts";
 import { messageText } from "../trace/tape.ts";
 import type { Trace } from "../trace/trace.ts";
 import { WorldRecording } from "../trace/world-recording.ts";
-import { HandClock } from "./hand-clock.ts";
-import type { PlayedCall, PlayedRun, Rules } from "./rules.ts";
+import { HeldRun, horizonUs } from "./held-run.ts";
+import type { Rules } from "./rules.ts";
 
 /** The time of a message, the least time between two events, and the time of a user's crash or restart. */
 const durationUs = { message: 1_000, event: 10, power: 25_000 };
 /** How far `run` goes after its first event. */
 const runMax = { us: 1_000_000, events: 150 };
-/** Pauses that keep doubling would overflow the clocks. */
-const horizonUs = 2 ** 52;
 /** A judge reads the whole run. So of a long recording, only the first moves are each judged. */
 const judged = { first: 300, thenEvery: 200 };
 const ownMessagesMax = 100;
 const offeredMessagesMax = 40;
 
 /** One run. It stops at its first problem. */
-export class Playground implements PlayedRun {
-  readonly ids: readonly string[];
-  readonly world: NodeWorld;
-  readonly calls: PlayedCall[] = [];
+export class Playground extends HeldRun {
   readonly recording: WorldRecording;
   readonly #rules: Rules;
   /** All moves that were given, also those that did not apply. Each `run` is replaced by its events. */
   readonly #moves: Move[] = [];
-  readonly #clocks: ReadonlyMap<string, HandClock>;
   /** By id: all messages between nodes, and those that are on their way, in the order of sending. */
   readonly #sent = new Map<string, Flight>();
   readonly #pending = new Map<string, Flight>();
   readonly #delayed = new Set<string>();
-  /** The move under way, while its node has not finished its turn. */
-  #move: Move | undefined;
   #problem: string | null = null;
   /** The first move that did not apply: its index, and why. */
   #skipped: { readonly at: number; readonly text: string } | null = null;
 
   /** Plays all moves of `play`. `onRecording` is called before any code runs. */
   constructor(rules: Rules, play: Play, onRecording?: (recording: WorldRecording) => void) {
-    const { ids, seed, clocksMs } = play;
-    this.ids = ids;
+    const recording = new WorldRecording({ ...rules, ...play });
+    onRecording?.(recording);
+    super(rules, play, recording);
     this.#rules = rules;
-    this.#clocks = new Map(ids.map((id) => [id, new HandClock(clocksMs?.[id])]));
-    this.recording = new WorldRecording({ ...rules, ...play });
-    this.recording.followed = { ...play, moves: this.#moves };
-    onRecording?.(this.recording);
-    this.world = new NodeWorld({
-      ids,
-      seed,
-      witness: this.recording,
-      holdsOwnMessages: true,
-      start: (start) => this.#clockOf(start.id).drive(rules.start(start), () => this.#move?.clocks),
-      onOutput: (_node, message) => this.#noteAnswer(message),
-      onSent: (_node, flights) => this.#hold(flights),
-    });
+    this.recording = recording;
+    recording.followed = { ...play, moves: this.#moves };
     this.#finishTurns();
     this.#judge();
     for (const move of play.moves) this.take(move);
@@ -75,10 +56,6 @@ export class Playground implements PlayedRun {
 
   get isSettled(): boolean {
     return this.#pending.size === 0 && this.#nextEvent() === null;
-  }
-
-  get skewed(): readonly string[] {
-    return this.ids.filter((id) => this.#clockOf(id).isSkewed);
   }
 
   /** The actions that are possible now. */
@@ -120,10 +97,10 @@ export class Playground implements PlayedRun {
     const next = move.kind === "next" ? this.#nextEvent() : null;
     if (next !== null) this.world.runUntil(next.dueUs);
     const event = next?.action ?? move;
-    this.#move = move;
+    this.move = move;
     this.#apply(event);
     this.#finishTurns();
-    this.#move = undefined;
+    this.move = undefined;
     if (move.atUs === undefined) this.#passOwnMessages();
     const { length } = this.#moves;
     this.#problem = this.recording.failure;
@@ -163,7 +140,7 @@ export class Playground implements PlayedRun {
       const isThere = (move.kind === "repeat" ? this.#sent : this.#pending).has(move.message);
       return isThere ? null : `${messageText(move.message)} is not on its way this time.`;
     }
-    if (move.kind === "timer" && this.#clockOf(move.node).dueUs > horizonUs)
+    if (move.kind === "timer" && this.clockOf(move.node).dueUs > horizonUs)
       return `${move.node} has no timer this time.`;
     if (move.kind !== "request") return null;
     if (!this.world.isAlive(move.node)) return `${move.node} is down.`;
@@ -183,9 +160,9 @@ export class Playground implements PlayedRun {
       case "timer":
         return world.wake(action.node);
       case "request":
-        return this.#request(action);
+        return world.deliver(this.call(action.client, action.node, action.body).flight);
       case "crash":
-        return world.crash(action.node);
+        return this.crash(action.node);
       case "restart":
         return world.start(action.node);
       case "pull":
@@ -211,7 +188,7 @@ export class Playground implements PlayedRun {
   /** The message or timer that is due first. Messages that have waited precede timers that have. */
   #nextEvent(): { readonly action: Action; readonly dueUs: number } | null {
     const events = this.ids.map((node): { action: Action; dueUs: number } => {
-      return { action: { kind: "timer", node }, dueUs: Math.max(this.world.nowUs, this.#clockOf(node).dueUs) };
+      return { action: { kind: "timer", node }, dueUs: Math.max(this.world.nowUs, this.clockOf(node).dueUs) };
     });
     for (const [message, { atUs }] of this.#pending) {
       if (this.#delayed.has(message)) continue;
@@ -221,7 +198,7 @@ export class Playground implements PlayedRun {
     return events.filter(({ dueUs }) => dueUs <= horizonUs).sort((one, other) => one.dueUs - other.dueUs)[0] ?? null;
   }
 
-  #hold(flights: readonly Flight[]): void {
+  protected hold(flights: readonly Flight[]): void {
     for (const flight of flights) {
       const id = this.recording.tape.messageIds.of(flight.message);
       this.#sent.set(id, flight);
@@ -241,7 +218,7 @@ export class Playground implements PlayedRun {
 
   /** A recorded run has a move for each loss, and its late messages may have passed a cable before it was cut. */
   #isCut({ by, message }: Flight): boolean {
-    return this.#move?.atUs === undefined && !this.world.reaches(by, message.dest);
+    return this.move?.atUs === undefined && !this.world.reaches(by, message.dest);
   }
 
   #passesAtOnce({ by, message }: Flight): boolean {
@@ -257,19 +234,6 @@ export class Playground implements PlayedRun {
       this.#endFlight(id, "deliver");
       this.#finishTurns();
     }
-  }
-
-  #request({ client, node, body }: Extract<Action, { kind: "request" }>): void {
-    const { world } = this;
-    const view = (this.#rules.view && world.peek(node, this.#rules.view)) ?? {};
-    this.calls.push({ client, node, body, view, sentUs: world.nowUs, answer: null, answeredUs: null });
-    world.deliver(world.depart({ src: client, dest: node, body }, client));
-  }
-
-  #noteAnswer({ dest, body }: Message): void {
-    if (body.in_reply_to === undefined) return;
-    const call = this.calls.findLast((each) => each.client === dest && each.body.msg_id === body.in_reply_to);
-    if (call?.answer === null) Object.assign(call, { answer: body, answeredUs: this.world.nowUs });
   }
 
   /** The nodes whose cable is drawn as pulled. */
@@ -293,7 +257,7 @@ export class Playground implements PlayedRun {
   #choicesAt(node: string): NodeChoices {
     const { world } = this;
     const power = world.isAlive(node) ? "crash" : "restart";
-    const { dueUs } = this.#clockOf(node);
+    const { dueUs } = this.clockOf(node);
     const newClient = `c${this.calls.reduce((last, { client }) => Math.max(last, Number(client.slice(1)) || 0), 0) + 1}`;
     const offers = world.isAlive(node) ? this.#rules.requestsAt(node, this) : [];
     return {
@@ -314,11 +278,5 @@ export class Playground implements PlayedRun {
 
   #judge(): void {
     this.#problem ??= this.recording.failure ?? this.#rules.judge?.(this) ?? null;
-  }
-
-  #clockOf(node: string): HandClock {
-    const clock = this.#clocks.get(node);
-    if (clock === undefined) throw new RangeError(`There is no node ${node}.`);
-    return clock;
   }
 }

@@ -1,21 +1,23 @@
 /** What a lab or a story supplies so that its nodes can be played by hand. */
 
 import type { Body } from "../../../device/node/index.ts";
-import type { StartNode } from "../../../sim/nodes/node-host.ts";
+import type { BegunTurn, StartNode } from "../../../sim/nodes/node-host.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import type { Call } from "../../../sim/nodes/surprises.ts";
+import type { Call, SmallRun } from "../../../sim/nodes/surprises.ts";
 import type { Violation } from "../trace/marks.ts";
 import type { Looks } from "../trace/world-recording.ts";
 
 /** The rules of one run. The user can stall any algorithm, so they must judge only what no later step can repair. */
 export type Rules = Looks & {
   readonly start: StartNode;
+  /** Called before each turn of a node. */
+  readonly onTurn?: (turn: BegunTurn) => void;
   /** What a client can ask of a running node now. */
   readonly requestsAt: (node: string, run: PlayedRun) => readonly Offer[];
   /** Whether a request must wait for an answer, which an edit may have delayed. It is skipped then. Default: no. */
   readonly isTooEarly?: (node: string, body: Body, run: PlayedRun) => boolean;
   /** Called after each action, and during recorded moves. Returns what is wrong, or `null`. */
-  readonly judge?: (run: PlayedRun) => string | null;
+  readonly judge?: ((run: PlayedRun) => string | null) | undefined;
   /** Called after the last move, for checks that are too slow for each. */
   readonly review?: (run: PlayedRun) => Violation | null;
   /** Whether the lab's nodes must survive this. Default: yes. */
@@ -38,6 +40,8 @@ export type PlayedRun = {
   readonly calls: readonly PlayedCall[];
   /** Whether no message is on its way, and no timer runs. */
   readonly isSettled: boolean;
+  /** The run so far, as a judge of small cases takes it. */
+  readonly summary: SmallRun;
   /** The nodes whose clocks are wrong, because a timer was fired early or kept waiting. */
   readonly skewed: readonly string[];
 };

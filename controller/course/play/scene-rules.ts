@@ -7,13 +7,9 @@ import type { Host } from "../../../sim/nodes/node-host.ts";
 import { callText, Stop } from "../scenes/caller.ts";
 import { panelOfRaft, raftLabel, savedOn } from "../scenes/raft-recordings.ts";
 import { problemOfError, type RaftScene, startElection } from "../scenes/scene.ts";
-import { playgroundOf } from "../scenes/tracing.ts";
 import type { Learner } from "../script/learner.ts";
-import type { Play } from "../trace/play.ts";
-import type { Recording } from "../trace/recording.ts";
 import { WorldRecording } from "../trace/world-recording.ts";
 import type { Rules } from "./rules.ts";
-import { playOf } from "./scene-moves.ts";
 import { unusedText } from "./small-rules.ts";
 
 /** What a lab adds to its scene. */
@@ -87,18 +83,6 @@ export function sceneRules(learner: Learner, scene: RaftScene, byHand: SceneByHa
     },
     judge: () => problem ?? byHand.judge(),
   };
-}
-
-/** If a check's run is traced, repeats it by moves, so that it can be taken over. */
-export function replayOf(
-  learner: Learner,
-  scene: RaftScene,
-  rulesOf: (learner: Learner, play: Play) => Rules,
-): Recording | undefined {
-  if (learner.tracedLines === undefined) return undefined;
-  const play = playOf(scene);
-  learner.journal.clear();
-  return playgroundOf(learner, rulesOf(learner, play), play).recording;
 }
 
 /** The same rules, of which the learner's add their results to the trace. */

@@ -1,6 +1,6 @@
 /** The rules of labs whose checks search small cases for surprises. */
 
-import type { Body, Program } from "../../../device/node/index.ts";
+import type { Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import type { SmallCase, SmallRun } from "../../../sim/nodes/surprises.ts";
@@ -16,24 +16,20 @@ export type ByHand = Pick<Rules, "requestsAt" | "isTooEarly"> & {
 /** Allows the crashes and restarts that the case has as surprises. */
 export function smallRules(program: Program, small: SmallCase, { judge, ...requests }: ByHand): Rules {
   const { surprises, restarting, view } = small;
-  /** A dead node keeps its last view. */
-  const views = new Map<string, Body>();
   return {
     start: hostOf(program),
     view,
     ...requests,
     allows: (fault, node) =>
       surprises.includes("restarts") ? (restarting?.includes(node) ?? true) : fault === "crash",
-    judge({ ids, world, calls, isSettled }) {
-      const { log } = world;
-      const dead = new Set(ids.filter((id) => !world.isAlive(id)));
-      for (const id of ids) if (!dead.has(id)) views.set(id, (view && world.peek(id, view)) ?? {});
+    judge({ ids, summary, isSettled }) {
+      const { log, dead } = summary;
       const isUp = (name: string) => ids.includes(name) && !dead.has(name);
       const deadMax = surprises.includes("dies") ? (ids.length - 1) / 2 : 0;
       const isLoss = (event: NodeEvent) =>
         event.kind === "message" && event.lost && isUp(event.by) && isUp(event.message.dest);
       const isOver = isSettled && dead.size <= deadMax && (surprises.includes("cut") || !log.some(isLoss));
-      const found = judge({ surprises: [], places: [], calls, views, dead, log, isEndless: false }, isOver);
+      const found = judge(summary, isOver);
       return found === null ? null : stated(found).problem;
     },
   };

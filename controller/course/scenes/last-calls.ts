@@ -1,17 +1,16 @@
 /** Shows the end of a long case that calls the learner's functions directly, and records nothing itself. */
 
 import { count } from "../../base/words.ts";
-import { type Failure, plainStory } from "../check.ts";
+import { plainStory } from "../check.ts";
 import type { Step } from "../diagnosis/journal.ts";
 import type { Learner } from "../script/learner.ts";
 import { lined, type Recording } from "../trace/recording.ts";
 import type { Stop } from "./caller.ts";
+import type { Finding } from "./cases.ts";
 import { recordingOf } from "./tracing.ts";
 
-type Shown = Pick<Failure, "problem" | "story" | "recording">;
-
 /** A stop, after the last calls that returned. */
-export function findingOfStop(learner: Learner, stop: Stop): Shown {
+export function findingOfStop(learner: Learner, stop: Stop): Finding {
   const { latest, step } = learner.journal;
   const returned = latest.slice(0, -1);
   const story = [...plainStory([beginningOf(latest), ...returned.map(textOf)])];
@@ -22,7 +21,7 @@ export function findingOfStop(learner: Learner, stop: Stop): Shown {
 }
 
 /** Adds a replay of the last calls to a finding that has none of its own. */
-export function withReplay<Found extends Shown>(learner: Learner, finding: Found): Found {
+export function withReplay(learner: Learner, finding: Finding): Finding {
   if ("recording" in finding) return finding;
   return { ...finding, recording: recordCalls(learner, learner.journal.latest) };
 }

@@ -5,9 +5,10 @@
 
 import type { Json } from "../../../device/json.ts";
 import { count } from "../../base/words.ts";
-import { type Check, type Failure, type Problem, plainStory, stated } from "../check.ts";
+import { type Check, type Failure, outcomeOf } from "../check.ts";
 import type { Learner } from "../script/learner.ts";
 import { orStop, Stop } from "./caller.ts";
+import { type Finding, failureOf } from "./cases.ts";
 import { findingOfStop, withReplay } from "./last-calls.ts";
 
 /** One schedule that repeats something many times. */
@@ -17,12 +18,8 @@ export type LongCase = {
    * A case with variants instead of sizes lists their numbers.
    */
   readonly sizes: readonly number[];
-  run(learner: Learner, size: number): (Finding & { readonly found?: string }) | null;
+  run(learner: Learner, size: number): Finding | null;
 };
-
-/** What went wrong in a long case. */
-export type Finding = Pick<Failure, "problem" | "story"> &
-  Partial<Pick<Failure, "facts" | "picture" | "figures" | "recording" | "play" | "isStorm" | "place">>;
 
 /** The data needed to repeat a long case: its index and its size. */
 type Again = { readonly long: number; readonly size: number };
@@ -37,14 +34,14 @@ export function sizesUpTo(max: number): readonly number[] {
 
 /** A check that tries `cases` once the small cases of `check` have passed. */
 export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
-  function failureOf(learner: Learner, again: Again): Failure | null {
+  function tryCase(learner: Learner, again: Again): Failure | null {
     learner.journal.clear();
     const result = orStop(() => cases[again.long]?.run(learner, again.size) ?? null);
     const finding = result instanceof Stop ? findingOfStop(learner, result) : result && withReplay(learner, result);
-    return finding && { picture: [], found: "in a long case", ...finding, again };
+    return failureOf(finding, "in a long case", again);
   }
   const orLong = <Result>(small: (learner: Learner, again: Json) => Result) => {
-    return (learner: Learner, again: Json) => (isLong(again) ? failureOf(learner, again) : small(learner, again));
+    return (learner: Learner, again: Json) => (isLong(again) ? tryCase(learner, again) : small(learner, again));
   };
   return {
     ...check,
@@ -53,8 +50,8 @@ export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
       if (outcome.failure !== null || cases.length === 0) return outcome;
       for (const [long, { sizes }] of cases.entries()) {
         for (const size of sizes) {
-          const failure = failureOf(learner, { long, size });
-          if (failure !== null) return { summary: failure.found, failure };
+          const failure = tryCase(learner, { long, size });
+          if (failure !== null) return outcomeOf(failure);
         }
       }
       return { ...outcome, summary: `${outcome.summary}, and in ${count(cases.length, "long case")}` };
@@ -105,23 +102,6 @@ export function neededOf<Step>(steps: readonly Step[], fails: (steps: readonly S
     steps,
   );
   return fewer.length < steps.length ? neededOf(fewer, fails) : steps;
-}
-
-/** Plays steps, and shortens them if they fail. Returns the last failure seen: with `crypto`, it may not happen again. */
-export function smallestOf<Step, Found>(steps: readonly Step[], play: (steps: readonly Step[]) => Found | null) {
-  let smallest = play(steps);
-  if (smallest === null) return null;
-  neededOf(steps, (fewer) => {
-    const found = play(fewer);
-    smallest = found ?? smallest;
-    return found !== null;
-  });
-  return smallest;
-}
-
-/** A problem with a story that names none of the learner's lines. `null` if there is no problem. */
-export function findingOf(problem: Problem | null, sentences: readonly string[]): Finding | null {
-  return problem === null ? null : { ...stated(problem), story: plainStory(sentences) };
 }
 
 function isLong(again: Json): again is Again {

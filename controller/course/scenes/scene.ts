@@ -1,7 +1,6 @@
 /** Boards that run Raft with given rules: what happens to them, and what goes wrong. */
 
 import { messageOf } from "../../../device/errors.ts";
-import type { Json } from "../../../device/json.ts";
 import {
   InvariantViolation,
   type Raft,
@@ -12,13 +11,14 @@ import {
 import { Cluster } from "../../../device/raft/scripted/cluster.ts";
 import type { ClusterAction } from "../../../device/raft/scripted/cluster-settings.ts";
 import { diskOf } from "../../../device/raft/scripted/memory-disk.ts";
-import { createRandom, type Random } from "../../../device/random.ts";
+import { createRandom } from "../../../device/random.ts";
 import { type LogRow, picturedLogs } from "../../experiment/report/figure.ts";
-import type { Failure, Sentence } from "../check.ts";
+import type { Sentence } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import type { Learner } from "../script/learner.ts";
 import type { TracedMessage } from "../trace/trace.ts";
 import { orStop, Stop } from "./caller.ts";
+import type { Finding } from "./cases.ts";
 import { ClusterRecording, tracedOf } from "./raft-recordings.ts";
 import { ifTraced } from "./tracing.ts";
 
@@ -161,6 +161,9 @@ export class RaftScene {
 /** An upper bound: boards that converge need far fewer rounds of messages. */
 const roundsMax = 100;
 
+/** The logs in part (b) of Figure 8 of the paper. */
+export const figure8Logs: Logs = [[1, 2], [1, 2], [1], [1], [1, 3]];
+
 /** Returns the problem that `action` finds. With broken rules, Raft itself may throw, which also counts. */
 export function play(learner: Learner, scene: RaftScene, action: () => string | null): string | null {
   beat();
@@ -190,11 +193,8 @@ export function startElection(cluster: Cluster, id: string, leader: string, term
 }
 
 /** Adds a stop to a run, after the message that has led to it. Returns the problem. */
-export function endWithStop(
-  run: Pick<RaftScene, "cluster" | "story"> & Partial<Pick<RaftScene, "recording">>,
-  stop: Stop,
-): string {
-  const { cluster, story, recording } = run;
+function endWithStop(scene: RaftScene, stop: Stop): string {
+  const { cluster, story, recording } = scene;
   if (cluster.arriving !== null) {
     const message = tracedOf(cluster.arriving);
     const text = `${message.to} receives "${message.label}" from ${message.from}.`;
@@ -202,54 +202,12 @@ export function endWithStop(
     recording?.tell(text, [message]);
   }
   if (cluster.boards.has(stop.node)) cluster.crash(stop.node);
-  return stop.end(run);
+  return stop.end(scene);
 }
 
 /** Describes a problem for the learner. `null` if there is none. */
-export function failureOfScene(
-  { story, logs, recording }: Pick<RaftScene, "story" | "logs" | "recording">,
-  problem: string | null,
-  found: string,
-  again: Json,
-): Failure | null {
-  return problem === null ? null : { problem, found, ...picturedLogs(logs), story, recording, again };
-}
-
-const stepsOfRun = 300;
-
-/** Runs five boards with random crashes, message loss and delays. */
-export function failureOfSeed(
-  learner: Learner,
-  testedRules: (id: string) => Rules,
-  seed: string,
-  recordingOf = (scene: RaftScene): Failure["recording"] => scene.recording,
-): Failure | null {
-  const random = createRandom(seed);
-  const scene = new RaftScene(testedRules, [[], [], [], [], []], seed);
-  const problem = play(learner, scene, () => {
-    for (let step = 0; step < stepsOfRun; step += 1) {
-      disturb(scene.cluster, random, random.pick(scene.ids));
-      if (scene.problem !== null) return scene.problem;
-    }
-    return null;
-  });
-  const failure = failureOfScene(scene, problem, `a random run, seed ${seed}`, seed);
-  return failure && { ...failure, recording: recordingOf(scene) };
-}
-
-/** Performs one random step, usually the delivery of messages. */
-function disturb(cluster: Cluster, random: Random, id: string): void {
-  const dice = random.between(0, 100);
-  const place = random.between(0, Math.max(1, cluster.queue.length));
-  if (!cluster.board(id).running) cluster.restart(id);
-  else if (dice < 60) for (let each = 0; each < 8; each += 1) cluster.deliverAt(0);
-  else if (dice < 70) cluster.deliverAt(place);
-  else if (dice < 78) cluster.dropAt(place);
-  else if (dice < 86) cluster.propose(id, `${dice}`);
-  else if (dice < 94) cluster.timeout(id);
-  else if (dice < 96) cluster.isolate(id);
-  else if (dice < 98) cluster.heal();
-  else cluster.crash(id);
+export function findingOfScene(scene: RaftScene, problem: string | null, logs = scene.logs): Finding | null {
+  return problem === null ? null : { problem, ...picturedLogs(logs), story: scene.story, recording: scene.recording };
 }
 
 /** The names of `size` boards: n1, n2 and so on. */

@@ -2,13 +2,15 @@
 
 import type { Body, Message, Program } from "../../../device/node/index.ts";
 import { hostOf } from "../../../sim/nodes/node-host.ts";
-import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
+import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { type Call, type Judge, problemOf } from "../../../sim/nodes/surprises.ts";
 import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
+import { HeldRun } from "../play/held-run.ts";
 import type { Learner } from "../script/learner.ts";
 import type { WorldRecording } from "../trace/world-recording.ts";
-import { type Finding, findingOf, yearMs } from "./long-case.ts";
+import { type Finding, findingOf } from "./cases.ts";
+import { yearMs } from "./long-case.ts";
 import { worldRecordingOf } from "./tracing.ts";
 
 const yearUs = yearMs * 1_000;
@@ -26,55 +28,32 @@ const eventsMax = 100_000;
 const movesMax = 1_000;
 
 /** One run. */
-export class ScriptedRun {
-  readonly world: NodeWorld;
-  readonly calls: Call[] = [];
+export class ScriptedRun extends HeldRun {
   /** Which messages to nodes wait for `release`, from now on. */
   isLate: (message: Message) => boolean = () => false;
   /** Which messages to nodes are lost, from now on. */
   isLost: (message: Message) => boolean = () => false;
-  readonly #ids: readonly string[];
-  readonly #view: Body | null;
   readonly #recording: WorldRecording | undefined;
   /** The messages that wait, in the order of sending. */
   #late: Flight[] = [];
-  /** By killed node: what its clients saw last. */
-  readonly #lastViews = new Map<string, Body>();
   /** The number of messages that nodes have sent each other. */
   #sent = 0;
   /** Once set, the run does not advance any more. */
   #isEndless = false;
 
   /** @param view a request that shows what the clients of a node see */
-  constructor(learner: Learner, program: Program, ids: readonly string[], view: Body | null = null) {
-    this.#ids = ids;
-    this.#view = view;
-    this.#recording = worldRecordingOf(learner, { ids, movesMax });
-    this.world = new NodeWorld({
-      ids,
-      seed: 1,
-      witness: this.#recording,
-      start: hostOf(program),
-      holdsOwnMessages: true,
-      onSent: (_by, flights) => {
-        this.#sent += flights.length;
-        for (const flight of flights) {
-          if (this.isLost(flight.message)) flight.lost = "noise";
-          else if (this.isLate(flight.message)) this.#late.push(flight);
-          else this.world.travel(flight);
-        }
-      },
-    });
+  constructor(learner: Learner, program: Program, ids: readonly string[], view?: Body) {
+    const recording = worldRecordingOf(learner, { ids, movesMax });
+    super({ start: hostOf(program), view }, { ids, seed: 1 }, recording, false);
+    this.#recording = recording;
     this.settle();
   }
 
   /** Sends a client's request, which arrives at the next `settle`. */
   send(node: string, body: Body, client = "c1"): Call {
-    const { world } = this;
-    const call: Call = { node, body, view: this.viewOf(node), sentUs: world.nowUs, answer: null, answeredUs: null };
-    this.calls.push(call);
-    world.attach(client, (answer) => this.#receive(answer));
-    world.carry({ src: client, dest: node, body: { ...body, msg_id: this.calls.length } });
+    const { call, flight } = this.call(client, node, { ...body, msg_id: this.calls.length + 1 });
+    this.world.attach(client, () => undefined);
+    this.world.travel(flight);
     return call;
   }
 
@@ -102,11 +81,17 @@ export class ScriptedRun {
     this.settle();
   }
 
+  /** Lets all messages arrive, also from now on, and waits for `isDone`. */
+  endDelays(isDone: () => boolean): void {
+    this.isLate = () => false;
+    this.release();
+    this.waitFor(isDone);
+  }
+
   /** Ends a node for good. Its late messages are lost. */
   kill(id: string): void {
-    this.#lastViews.set(id, this.viewOf(id));
     this.#late = this.#late.filter(({ by }) => by !== id);
-    this.world.crash(id);
+    this.crash(id);
   }
 
   /** Restarts a node with the state that it saved. */
@@ -130,36 +115,23 @@ export class ScriptedRun {
     return isDone();
   }
 
-  /** What the clients of a node see now. */
-  viewOf(id: string): Body {
-    return (this.#view && this.world.peek(id, this.#view)) ?? {};
-  }
-
   /** What is wrong with the run so far, or `null`. `sentences` summarise the script. */
   finding(judge: Judge<Problem>, sentences: readonly string[]): Finding | null {
-    const { world } = this;
-    const run = {
-      surprises: [],
-      places: [],
-      calls: this.calls,
-      views: new Map(this.#ids.map((id) => [id, this.#lastViews.get(id) ?? this.viewOf(id)])),
-      dead: new Set(this.#ids.filter((id) => !world.isAlive(id))),
-      log: world.log,
-      isEndless: this.#isEndless,
-    };
-    const finding = findingOf(problemOf(run, judge), sentences);
+    const finding = findingOf(problemOf({ ...this.summary, isEndless: this.#isEndless }, judge), sentences);
     return finding && { ...finding, isStorm: this.#isEndless, recording: this.#recording };
+  }
+
+  protected hold(flights: readonly Flight[]): void {
+    this.#sent += flights.length;
+    for (const flight of flights) {
+      if (this.isLost(flight.message)) flight.lost = "noise";
+      else if (this.isLate(flight.message)) this.#late.push(flight);
+      else this.world.travel(flight);
+    }
   }
 
   get #isOver(): boolean {
     return this.#isEndless || this.world.hasFailed;
-  }
-
-  #receive({ body }: Message): void {
-    const call = this.calls[(body.in_reply_to ?? 0) - 1];
-    if (call === undefined || call.answer !== null) return;
-    call.answer = body;
-    call.answeredUs = this.world.nowUs;
   }
 
   #runTimers(endUs: number, messagesMax: number, isDone: () => boolean): void {
@@ -174,9 +146,9 @@ export class ScriptedRun {
   #sleep(earliestUs: number, latestUs: number): void {
     if (this.#isOver) return;
     const { world } = this;
-    for (const id of this.#ids) world.pause(id);
+    for (const id of this.ids) world.pause(id);
     world.queue.runUntil(world.queue.stepUntil(latestUs) ? earliestUs : latestUs);
-    for (const id of this.#ids) world.resume(id);
+    for (const id of this.ids) world.resume(id);
     this.settle();
   }
 }

@@ -23,7 +23,7 @@ import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
 import { withRandomRuns } from "../search/random-runs.ts";
 import type { RunRules, Scenario } from "../search/scenario.ts";
-import type { Looks, WorldRecordingSettings } from "../trace/world-recording.ts";
+import type { Looks } from "../trace/world-recording.ts";
 import { type LongCase, withLongCases } from "./long-case.ts";
 import { panelOfView, worldRecordingOf } from "./tracing.ts";
 
@@ -35,20 +35,14 @@ export type SurpriseSetting = {
   /** Tried after `cases`, and before the random runs. */
   readonly longCases: readonly LongCase[];
   /** The random runs. They have the view of the first case, and by default the requests for playing by hand. */
-  readonly random: Omit<Scenario, "rulesOf"> & Partial<Pick<RunRules, "requestsAt" | "watch">>;
+  readonly random: Omit<Scenario, "rulesOf"> & Partial<Pick<RunRules, "requestsAt" | "judge">>;
   readonly judge: Judge<Problem>;
   readonly byHand: ByHand;
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
   readonly patienceMs?: number;
   readonly narrator: Narrator;
-  /** A node's panel in the cluster view. Default: what its clients see. */
-  readonly panelOf?: WorldRecordingSettings["panelOf"];
-  readonly client?: WorldRecordingSettings["client"];
-  readonly hidesAnswers?: boolean;
-  /** Further ways in which the lab shows its runs. */
+  /** How the lab shows its runs. By default, a node's panel has what its clients see. */
   readonly looks?: Looks;
-  /** The learner's line that caused a change in what clients see. Default: unknown. */
-  readonly placeOfView?: RunRules["placeOfView"];
 };
 
 /** A small case, and the most surprises with which it is searched. */
@@ -64,12 +58,10 @@ const placesMax = 3_000;
 
 /** Creates the check of a promise. */
 export function surpriseCheck(setting: SurpriseSetting): Check {
-  const { program: programOf, cases, random, narrator, patienceMs, client } = setting;
+  const { program: programOf, cases, random, narrator, patienceMs } = setting;
   const [first] = cases;
   const looks = {
-    panelOf: setting.panelOf ?? panelOfView(first.view),
-    client,
-    hidesAnswers: setting.hidesAnswers,
+    panelOf: panelOfView(first.view),
     separatesClients: first.view === undefined,
     inOwnWords: (body: Body) => withoutRequestIds(body, first),
     ...setting.looks,
@@ -116,7 +108,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   function sentencesOf(run: SmallRun, moment: Moment): Sentence[] {
     return surpriseStory(run, [moment], narrator).sentences.map((text) => ({
       text,
-      place: lineOfMoment(moment, setting),
+      place: lineOfMoment(moment),
       ...(moment.kind === "surprise" && { isCause: true }),
     }));
   }
@@ -141,16 +133,11 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     return runWith(programOf(learner, false), caseOf(which), surprises);
   }
 
-  function failingRun(learner: Learner, again: Again) {
-    const judge = judgeOf(learner, caseOf(again));
+  function repeat(learner: Learner, again: Json): Failure | null {
+    const judge = judgeOf(learner, caseOf(again as Again));
     const run = runAgain(learner, again);
     const problem = problemOf(run, judge);
-    return problem === null ? null : { run, problem, again };
-  }
-
-  function repeat(learner: Learner, again: Json): Failure | null {
-    const failed = failingRun(learner, again as Again);
-    return failed && failureOf(learner, failed.run, failed.problem, "the same case as before", failed.again);
+    return problem === null ? null : failureOf(learner, run, problem, "the same case as before", again as Again);
   }
 
   const smallCheck: Check = {
@@ -190,10 +177,9 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
       start: hostOf(programOf(learner, narrate !== undefined)),
       view: first.view,
       requestsAt: random.requestsAt ?? setting.byHand.requestsAt,
-      judge: setting.judge,
-      watch: random.watch,
+      judge: random.judge,
+      judgeEnd: setting.judge,
       narrator,
-      placeOfView: setting.placeOfView,
     }),
   });
 }
@@ -210,12 +196,12 @@ function upToLastSurprise(moments: readonly Moment[]): readonly Moment[] {
   return moments.slice(0, 1 + moments.findLastIndex(({ kind }) => kind === "surprise"));
 }
 
-function lineOfMoment(moment: Moment, { placeOfView }: SurpriseSetting): string | null {
+function lineOfMoment(moment: Moment): string | null {
   switch (moment.kind) {
     case "answer":
       return lineOfMessage(moment.call.answer ?? {});
     case "view":
-      return placeOfView?.(moment) ?? null;
+      return moment.now["place"] ?? null;
     case "surprise": {
       const { place } = moment;
       const flight = "flight" in place ? place.flight : place.lost[0];

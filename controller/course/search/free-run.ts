@@ -3,15 +3,13 @@
  * is calm, and the nodes must finish their work.
  */
 
-import type { Body, Message } from "../../../device/node/index.ts";
-import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
-import { problemOf, type SmallRun } from "../../../sim/nodes/surprises.ts";
+import type { Flight } from "../../../sim/nodes/nodes.ts";
+import { problemOf } from "../../../sim/nodes/surprises.ts";
 import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
-import { HandClock } from "../play/hand-clock.ts";
-import type { PlayedCall, PlayedRun } from "../play/rules.ts";
+import { HeldRun, horizonUs } from "../play/held-run.ts";
 import type { RunStory } from "./run-story.ts";
-import type { RunRules, Scenario, Setup } from "./scenario.ts";
+import type { Outage, RunRules, Setup, Task } from "./scenario.ts";
 
 /** A step that is impossible has no effect. So any step can be left out, and what remains is a run that the task allows. */
 export type Step =
@@ -20,7 +18,10 @@ export type Step =
   | { readonly kind: "request"; readonly node: string; readonly offer: number }
   /** `mute` loses all messages of the node that are on their way. */
   | { readonly kind: "timer" | "restart" | "die" | "mute"; readonly node: string }
-  | { readonly kind: "wait"; readonly ms: number };
+  | { readonly kind: "wait"; readonly ms: number }
+  | Outage
+  /** The messages that outages have held back arrive: those to `node`, or all. */
+  | { readonly kind: "release"; readonly node?: string };
 
 /** `age` counts the later messages of this type from `from` to `node`, among those to which the step could apply. */
 export type MessageStep = {
@@ -36,54 +37,41 @@ const durationUs = { step: 1_000, prompt: 10 };
 const clockStepMs = 60_000;
 /** No step ends a longer timer, so that a pause that keeps growing still ends before the clocks overflow. */
 const timerUsMax = 25 * 3_600_000_000;
-const horizonUs = 2 ** 52;
+const dayUs = 24 * 3_600_000_000;
+/** In an outage, nodes with more messages on their way never stop. */
+const waitingMax = 50_000;
 /** Nodes that exchange more prompt messages after one step never stop. */
 const promptMax = 5_000;
 
-/** One run. It stops at the first problem that `watch` finds, and when a node throws. */
-export class FreeRun implements PlayedRun {
-  readonly ids: readonly string[];
-  readonly world: NodeWorld;
-  readonly calls: PlayedCall[] = [];
+/** One run. It stops at the first problem that the rules' `judge` finds, and when a node throws. */
+export class FreeRun extends HeldRun {
   /** The messages on their way, in the order of sending. */
   waiting: Flight[] = [];
   /** Set if the nodes were still sending when the run was ended. */
   isStorm = false;
-  readonly #scenario: Scenario;
+  readonly #task: Task;
+  readonly #setup: Setup;
   readonly #rules: RunRules;
   readonly #story: RunStory | undefined;
-  readonly #clocks: ReadonlyMap<string, HandClock>;
-  /** The messages that have arrived, if they can be repeated. */
+  /** The messages that steps have delivered, if they can be repeated. */
   readonly #arrived: Flight[] = [];
   readonly #prompt: Flight[] = [];
-  /** A dead node keeps its last view. */
-  readonly #views = new Map<string, Body>();
+  /** What outages have held back. */
+  #late: Flight[] = [];
   readonly #dead = new Set<string>();
   #problem: Problem | null = null;
   #turns = 0;
 
-  constructor(scenario: Scenario, setup: Setup, rules: RunRules, seed: number, story?: RunStory) {
-    const { ids } = setup;
-    this.ids = ids;
-    this.#scenario = scenario;
+  constructor(task: Task, setup: Setup, rules: RunRules, seed: number, story?: RunStory) {
+    const clocksMs = Object.fromEntries(setup.ids.map((id, place) => [id, place * clockStepMs]));
+    super(rules, { ids: setup.ids, seed, clocksMs }, story?.recording);
+    this.#task = task;
+    this.#setup = setup;
     this.#rules = rules;
     this.#story = story;
-    this.#clocks = new Map(ids.map((id, place) => [id, new HandClock(place * clockStepMs)]));
-    this.world = new NodeWorld({
-      ids,
-      seed,
-      witness: story?.recording,
-      holdsOwnMessages: true,
-      start: (start) => this.#clockOf(start.id).drive(rules.start(start), () => undefined),
-      onOutput: (_node, message) => this.#noteAnswer(message),
-      onSent: (_node, flights) => {
-        for (const flight of flights)
-          (scenario.isPrompt?.(flight.message, setup) ? this.#prompt : this.waiting).push(flight);
-      },
-    });
-    for (const [place, id] of ids.entries()) this.world.clockOf(id).jumpWall(place * clockStepMs * 1_000);
+    for (const [id, ms] of Object.entries(clocksMs)) this.world.clockOf(id).jumpWall(ms * 1_000);
     this.#finishTurns();
-    if (scenario.opensAt !== undefined) this.take({ kind: "request", node: scenario.opensAt, offer: 0 });
+    if (task.opensAt !== undefined) this.take({ kind: "request", node: task.opensAt, offer: 0 });
   }
 
   get isOver(): boolean {
@@ -92,10 +80,6 @@ export class FreeRun implements PlayedRun {
 
   get isSettled(): boolean {
     return this.waiting.length === 0 && this.#nextTimerUs() > horizonUs;
-  }
-
-  get skewed(): readonly string[] {
-    return this.ids.filter((id) => this.#clockOf(id).isSkewed);
   }
 
   /** The messages to which a step of this kind can apply. */
@@ -111,6 +95,12 @@ export class FreeRun implements PlayedRun {
     return { ...step, age: this.#messagesLike(step).toReversed().indexOf(flight) };
   }
 
+  /** The step that ends the earliest timer, if one runs. */
+  stepForTimer(): Step | undefined {
+    const node = this.ids.find((id) => this.allows("timer", id) && this.clockOf(id).dueUs === this.#nextTimerUs());
+    return node === undefined ? undefined : { kind: "timer", node };
+  }
+
   /** How many different requests a client can make at a node now. */
   offersAt(node: string): number {
     return this.#dead.has(node) ? 0 : this.#rules.requestsAt(node, this).length;
@@ -118,10 +108,10 @@ export class FreeRun implements PlayedRun {
 
   /** Whether the task allows this now, and it would have an effect. */
   allows(kind: "timer" | "restart" | "die" | "mute", node: string): boolean {
-    const { faults, restarting = this.ids } = this.#scenario;
+    const { faults, restarting = this.ids } = this.#task;
     if (kind === "mute") return this.#mayLose(node) && this.waiting.some(({ by }) => by === node);
     if (this.#dead.has(node)) return false;
-    if (kind === "timer") return this.#clockOf(node).dueUs - this.world.nowUs <= timerUsMax;
+    if (kind === "timer") return this.clockOf(node).dueUs - this.world.nowUs <= timerUsMax;
     if (!faults.includes(kind)) return false;
     return kind === "restart" ? restarting.includes(node) : 2 * (this.#dead.size + 1) < this.ids.length;
   }
@@ -131,6 +121,8 @@ export class FreeRun implements PlayedRun {
     this.#pass(step.kind === "wait" ? step.ms * 1_000 : durationUs.step);
     if (step.kind === "wait") this.#story?.waited(step.ms);
     else if (step.kind === "request") this.#request(step.node, step.offer);
+    else if (step.kind === "outage") this.#endure(step);
+    else if (step.kind === "release") this.#release(step.node);
     else if ("from" in step) this.#move(step);
     else if (this.allows(step.kind, step.node)) this.#act(step.kind, step.node);
   }
@@ -140,13 +132,15 @@ export class FreeRun implements PlayedRun {
    * `turnsMax` turns, or when nothing more can happen.
    */
   end(turnsMax: number): Problem | null {
+    this.#release();
     if (!this.isOver) this.#story?.calmed(this.waiting.length > 0);
+    const { judgeEnd = () => null } = this.#rules;
     const beganUs = this.world.nowUs;
     this.#turns = 0;
     // A forgotten timer may still do harm, so a few end even if the work is done.
     this.#runCalm(50 + 2 * this.ids.length * this.waiting.length, this.ids.length, null);
     for (;;) {
-      const problem = this.#problem ?? problemOf(this.#summary(), this.#rules.judge);
+      const problem = this.#problem ?? problemOf({ ...this.summary, isEndless: this.isStorm }, judgeEnd);
       if (problem === null || this.isOver || this.isSettled) return problem;
       if (this.#turns >= turnsMax) {
         this.isStorm = this.waiting.length > turnsMax;
@@ -155,6 +149,11 @@ export class FreeRun implements PlayedRun {
       // Later on, timers may be late, so that a short one cannot use up the turns before a long one ends.
       this.#runCalm(2 * this.#turns + 1, Number.POSITIVE_INFINITY, 4 * this.#turns > turnsMax ? beganUs : null);
     }
+  }
+
+  protected hold(flights: readonly Flight[]): void {
+    for (const flight of flights)
+      (this.#task.isPrompt?.(flight.message, this.#setup) ? this.#prompt : this.waiting).push(flight);
   }
 
   /** Runs up to this number of turns since the calm began, and ends timers at `timeoutsMax` moments at most. */
@@ -169,27 +168,57 @@ export class FreeRun implements PlayedRun {
         due.length > 0 ? 0 : Math.min(Math.max(this.#nextTimerUs() - nowUs, latenessUs), horizonUs - nowUs);
       this.#pass(Math.max(pauseUs, durationUs.step));
       for (const flight of due) this.#deliver(flight);
-      for (const id of this.ids)
-        if (this.#clockOf(id).dueUs <= this.world.nowUs && !this.isOver) this.#act("timer", id);
+      this.#endTimers();
     }
+  }
+
+  #endTimers(): void {
+    for (const id of this.ids) {
+      if (this.clockOf(id).dueUs > this.world.nowUs || this.isOver) continue;
+      this.world.wake(id);
+      this.#finishTurns();
+    }
+  }
+
+  #endure(outage: Outage): void {
+    const { days, timeouts, links = [], isLate, down } = outage;
+    const { world } = this;
+    const [beganUs, endUs] = [world.nowUs, world.nowUs + days * dayUs];
+    // Ends it early if the nodes start ever more timers.
+    const logMax = world.log.length + 1_000 + 12 * days;
+    if (down !== undefined) this.#act("crash", down);
+    this.#story?.endured(outage);
+    for (let ended = 0; !this.isOver; ended += 1) {
+      // The bound lets timers end even while two nodes poll each other without a pause.
+      for (let hops = 0; hops < 10 * this.ids.length && this.waiting.length > 0 && !this.isOver; hops += 1) {
+        for (const flight of this.waiting.splice(0)) {
+          if (!links.some((link) => link.includes(flight.by) && link.includes(flight.message.dest)))
+            this.#deliver(flight);
+          else if (isLate) this.#late.push(flight);
+          else flight.lost = "noise";
+        }
+        this.isStorm ||= this.waiting.length > waitingMax;
+      }
+      if (ended === timeouts || world.nowUs >= endUs || world.log.length > logMax) break;
+      const latenessUs = timeouts === undefined ? Math.min(dayUs, 8 * (world.nowUs - beganUs)) : 0;
+      world.runUntil(Math.min(Math.max(this.#nextTimerUs(), world.nowUs + latenessUs), endUs));
+      this.#endTimers();
+    }
+    if (down !== undefined && !this.isOver) this.#act("start", down);
+  }
+
+  #release(node?: string): void {
+    const due = this.#late.filter(({ message }) => message.dest === (node ?? message.dest));
+    this.#late = this.#late.filter(({ message }) => message.dest !== (node ?? message.dest));
+    if (due.length > 0 && !this.isOver) this.#story?.released(due);
+    for (const flight of due) this.#deliver(flight);
   }
 
   #request(node: string, index: number): void {
     const offer = this.#dead.has(node) ? undefined : this.#rules.requestsAt(node, this)[index];
     if (offer === undefined) return;
-    const { body, client = `c${this.calls.length + 1}` } = offer;
-    const { world } = this;
-    this.calls.push({
-      client,
-      node,
-      body,
-      view: this.#look(node),
-      sentUs: world.nowUs,
-      answer: null,
-      answeredUs: null,
-    });
     this.#story?.requested(node, offer);
-    this.#deliver(world.depart({ src: client, dest: node, body }, client));
+    this.#deliver(this.call(offer.client ?? `c${this.calls.length + 1}`, node, offer.body).flight);
   }
 
   #move(step: MessageStep): void {
@@ -202,25 +231,22 @@ export class FreeRun implements PlayedRun {
     }
     const isCopy = step.kind === "repeat";
     if (!isCopy) this.waiting.splice(this.waiting.indexOf(flight), 1);
-    if (!isCopy && this.#scenario.faults.includes("repeat")) this.#arrived.push(flight);
+    if (!isCopy && this.#task.faults.includes("repeat")) this.#arrived.push(flight);
     if (!this.#dead.has(step.node)) this.#story?.received(flight.message, isCopy);
     this.#deliver(isCopy ? this.world.depart(flight.message, flight.by) : flight);
   }
 
-  #act(kind: "timer" | "restart" | "die" | "mute", node: string): void {
+  #act(kind: "timer" | "restart" | "die" | "mute" | "crash" | "start", node: string): void {
     const { world } = this;
     if (kind === "mute") {
       this.#lose(this.waiting.filter(({ by }) => by === node));
       return;
     }
     this.#story?.acted(kind, node);
-    if (kind === "die") {
-      this.#look(node);
-      this.#dead.add(node);
-    }
+    if (kind === "die") this.#dead.add(node);
     if (kind === "timer") world.wake(node);
-    else world.crash(node);
-    if (kind === "restart") world.start(node);
+    else if (kind !== "start") this.crash(node);
+    if (kind === "restart" || kind === "start") world.start(node);
     this.#finishTurns();
   }
 
@@ -242,8 +268,8 @@ export class FreeRun implements PlayedRun {
       beat();
       this.#turns += 1;
       this.world.runUntilQuiet();
-      this.#story?.catchUp(this.calls, (id) => this.#look(id));
-      this.#problem ??= this.#rules.watch?.(this) ?? null;
+      this.#story?.catchUp(this.calls, (id) => this.viewOf(id));
+      this.#problem ??= this.#rules.judge?.(this) ?? null;
       this.isStorm ||= passed === promptMax;
       const flight = this.#prompt.shift();
       if (flight === undefined || this.isOver) return;
@@ -252,44 +278,20 @@ export class FreeRun implements PlayedRun {
     }
   }
 
-  #noteAnswer({ dest, body }: Message): void {
-    if (body.in_reply_to === undefined) return;
-    const call = this.calls.findLast((each) => each.client === dest && each.body.msg_id === body.in_reply_to);
-    if (call?.answer === null) Object.assign(call, { answer: body, answeredUs: this.world.nowUs });
-  }
-
-  #summary(): SmallRun {
-    for (const id of this.ids) this.#look(id);
-    const { calls, world, isStorm: isEndless } = this;
-    return { surprises: [], places: [], calls, views: this.#views, dead: this.#dead, log: world.log, isEndless };
-  }
-
-  #look(id: string): Body {
-    const { view } = this.#rules;
-    if (!this.#dead.has(id)) this.#views.set(id, (view && this.world.peek(id, view)) ?? {});
-    return this.#views.get(id) ?? {};
-  }
-
   #messagesLike({ kind, from, node, type }: MessageStep): readonly Flight[] {
     const isLike = ({ by, message }: Flight) => by === from && message.dest === node && message.body.type === type;
     return this.messagesFor(kind).filter(isLike);
   }
 
   #mayLose(sender: string): boolean {
-    return this.#scenario.faults.includes("lose") || this.#dead.has(sender);
+    return this.#task.faults.includes("lose") || this.#dead.has(sender);
   }
 
   #nextTimerUs(): number {
-    return Math.min(...this.ids.map((id) => this.#clockOf(id).dueUs));
+    return Math.min(...this.ids.map((id) => this.clockOf(id).dueUs));
   }
 
   #pass(us: number): void {
     this.world.runUntil(this.world.nowUs + us);
-  }
-
-  #clockOf(node: string): HandClock {
-    const clock = this.#clocks.get(node);
-    if (clock === undefined) throw new RangeError(`There is no node ${node}.`);
-    return clock;
   }
 }

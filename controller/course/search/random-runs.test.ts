@@ -22,7 +22,7 @@ const greeter: Program = (node) => ({
 
 function runsWith(faults: readonly Fault[]) {
   const requestsAt = () => [{ label: "greet", body: { type: "greet" } }];
-  const rules: RunRules = { start: hostOf(greeter), requestsAt, judge: () => null };
+  const rules: RunRules = { start: hostOf(greeter), requestsAt };
   const scenario: Scenario = { runs: { early: 0, late: 0 }, setups: [setup], faults, rulesOf: () => rules };
   return Array.from({ length: 100 }, (_, seed) => {
     const run = new FreeRun(scenario, setup, rules, seed);
@@ -70,7 +70,7 @@ test("given a node that polls each millisecond, then the calm lasts until its ti
   const rules: RunRules = {
     start: hostOf(slow),
     requestsAt: () => [],
-    judge: ({ log }) => (log.some(isDone) ? null : "It waits."),
+    judgeEnd: ({ log }) => (log.some(isDone) ? null : "It waits."),
   };
   const scenario: Scenario = { runs: { early: 0, late: 0 }, setups: [setup], faults: [], rulesOf: () => rules };
   expect(new FreeRun(scenario, setup, rules, 1).end(10)).toBe("It waits.");

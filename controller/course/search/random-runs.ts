@@ -1,18 +1,26 @@
-/** Adds random runs to a check. Their seeds are fixed, so the same code always gets the same verdict. */
+/** Checks with random or planned runs. Their seeds are fixed, so the same code always gets the same verdict. */
 
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
-import { listed, ordinal } from "../../base/words.ts";
-import { type Check, type Failure, type Problem, stated } from "../check.ts";
+import { count, listed, ordinal } from "../../base/words.ts";
+import { type Check, type Failure, outcomeOf, type Problem, stated } from "../check.ts";
+import { Stop } from "../scenes/caller.ts";
+import { failureOf, findingOf } from "../scenes/cases.ts";
 import { neededOf } from "../scenes/long-case.ts";
 import type { Learner } from "../script/learner.ts";
 import { FreeRun, type Step } from "./free-run.ts";
 import { RunStory } from "./run-story.ts";
-import type { Fault, Scenario, Setup } from "./scenario.ts";
+import type { Fault, Scenario, Setup, Task } from "./scenario.ts";
 import { playAtRandom } from "./scheduler.ts";
 
-/** The data needed to repeat a failure: the number of its run, the steps that it needs, and the patience that shows it. */
-type Again = { readonly randomRun: number; readonly steps: readonly Step[]; readonly turns: number };
+/** A run that a lab chooses. A function is a step that depends on what the nodes have sent. */
+export type Plan = { readonly setup: Setup; readonly moves: readonly (Step | ((run: FreeRun) => Step | undefined))[] };
+
+/** How a run begins. */
+type Start = { readonly setup: Setup; readonly seed: number };
+
+/** The data needed to repeat a failure: its start, the steps that it needs, and the patience that shows it. */
+type Again = Start & { readonly steps: readonly Step[]; readonly turns: number };
 
 /** For each node: the turns after which a calm network counts as stuck. */
 const patience = { verdict: 20_000, shrinking: 100 };
@@ -27,12 +35,49 @@ const faultTexts: Readonly<Record<Fault, string>> = {
 /** A check whose random cases are the runs of `scenario`. */
 export function withRandomRuns(check: Check, scenario: Scenario): Check & Required<Pick<Check, "trySeed" | "seeds">> {
   const { runs, setups, faults } = scenario;
-  const setupOf = (number: number): Setup => setups[number % setups.length] ?? setups[0];
+  const { tryRun, repeat, runAgain } = runnerOf(scenario, false);
+  const sizes = setups.map(({ ids }) => ids.length);
+  const nodes = [...new Set([Math.min(...sizes), Math.max(...sizes)])].join(" to ");
+  const disturbances = listed(["delays", ...faults.map((fault) => faultTexts[fault])]);
+  return {
+    ...check,
+    trySeed(learner, seed) {
+      const setup = setups[seed % setups.length] ?? setups[0];
+      const play = (run: FreeRun) => playAtRandom(run, setup, createRandom(`steps ${seed}`));
+      return tryRun(learner, { setup, seed }, play, `found in the ${ordinal(seed)} random run`);
+    },
+    seeds: { ...runs, text: `random runs of ${nodes} nodes with ${disturbances}` },
+    repeat: (learner, again) => (isFreeRun(again) ? repeat : check.repeat)(learner, again),
+    runAgain: (learner, again) => (isFreeRun(again) ? runAgain : (check.runAgain ?? check.repeat))(learner, again),
+  };
+}
 
-  function begin(learner: Learner, number: number, story?: RunStory): FreeRun {
-    const setup = setupOf(number);
-    learner.entropy = createRandom(number);
-    return new FreeRun(scenario, setup, story?.rules ?? scenario.rulesOf(learner, setup), number, story);
+/** A check that tries plans in their order. @param found Default: the number of the run. */
+export function planCheck(task: Task, createPlans: () => readonly Plan[], found?: string): Check {
+  const { tryRun, repeat, runAgain } = runnerOf(task, true);
+  function search(learner: Learner) {
+    const plans = createPlans();
+    let failure: Failure | null = null;
+    for (const [place, { setup, moves }] of plans.entries()) {
+      const play = (run: FreeRun) =>
+        moves.flatMap((move) => {
+          const step = typeof move === "function" ? move(run) : move;
+          if (step !== undefined) run.take(step);
+          return step ?? [];
+        });
+      failure ??= tryRun(learner, { setup, seed: 1 }, play, found ?? `found in the ${ordinal(place + 1)} run`);
+    }
+    return outcomeOf(failure, `holds in all ${count(plans.length, "run")}`);
+  }
+  return { search, repeat, runAgain };
+}
+
+/** @param keepsProblem Whether a shortened run must have the same problem, or any. */
+function runnerOf(task: Task, keepsProblem: boolean) {
+  function begin(learner: Learner, { setup, seed }: Start, story?: RunStory): FreeRun {
+    learner.entropy = createRandom(seed);
+    learner.journal.clear();
+    return new FreeRun(task, setup, story?.rules ?? task.rulesOf(learner, { ...setup, seed }), seed, story);
   }
 
   function replay(run: FreeRun, steps: readonly Step[], turns: number): Problem | null {
@@ -41,50 +86,72 @@ export function withRandomRuns(check: Check, scenario: Scenario): Check & Requir
   }
 
   function show(learner: Learner, again: Again, found: string): Failure | null {
-    const { randomRun: number, steps, turns } = again;
-    const story = new RunStory(learner, scenario, setupOf(number), number);
-    const run = begin(learner, number, story);
-    const problem = replay(run, steps, turns);
+    const story = new RunStory(learner, task, again.setup, again.seed);
+    const run = begin(learner, again, story);
+    const ending = replay(run, again.steps, again.turns);
+    // The rules of some labs call the learner's functions directly.
+    const { error } = run.world.log.find((event) => event.kind === "fails") ?? {};
+    const problem = error instanceof Stop ? error.end({ story: story.sentences }) : ending;
     const shown = { story: story.sentences, recording: story.recording, isStorm: run.isStorm };
-    return problem === null ? null : { ...stated(problem), ...shown, found, picture: [], again };
+    return problem === null ? null : failureOf({ ...stated(problem), ...shown }, found, again);
   }
 
   /** A run that is shown is slow, so it ends early if nothing changes later. */
-  function failureOf(learner: Learner, number: number, steps: readonly Step[], found: string): Failure | null {
-    const problemAfter = (turns: number) => JSON.stringify(replay(begin(learner, number), steps, turns));
+  function confirm(learner: Learner, start: Start, steps: readonly Step[], found: string): Failure | null {
+    const problemAfter = (turns: number) => JSON.stringify(replay(begin(learner, start), steps, turns));
     const isBrief = problemAfter(patience.shrinking) === problemAfter(patience.verdict);
-    return show(learner, { randomRun: number, steps, turns: isBrief ? patience.shrinking : patience.verdict }, found);
+    return show(learner, { ...start, steps, turns: isBrief ? patience.shrinking : patience.verdict }, found);
   }
 
-  function trySeed(learner: Learner, number: number): Failure | null {
-    const run = begin(learner, number);
-    const all = playAtRandom(run, setupOf(number), createRandom(`steps ${number}`));
-    if (replay(run, [], patience.verdict) === null) return null;
-    const steps = neededOf(all, (fewer) => replay(begin(learner, number), fewer, patience.shrinking) !== null);
-    const found = `found in the ${ordinal(number)} random run`;
-    // The shorter run may have failed only for lack of patience.
-    return failureOf(learner, number, steps, `${found}, and shortened`) ?? failureOf(learner, number, all, found);
+  /** @param play takes steps in the run, and returns them */
+  function tryRun(
+    learner: Learner,
+    start: Start,
+    play: (run: FreeRun) => readonly Step[],
+    found: string,
+  ): Failure | null {
+    const run = begin(learner, start);
+    const all = play(run);
+    const problem = replay(run, [], patience.verdict);
+    if (problem === null) return null;
+    function fails(steps: readonly Step[]): boolean {
+      const other = replay(begin(learner, start), steps, patience.shrinking);
+      return keepsProblem ? JSON.stringify(other) === JSON.stringify(problem) : other !== null;
+    }
+    const steps = withPlainRequests(neededOf(all, fails), fails);
+    return (
+      confirm(learner, start, steps, `${found}, and shortened`) ??
+      // The shorter run may have failed only for lack of patience.
+      confirm(learner, start, all, found) ??
+      unrepeated(problem, { ...start, steps: all, turns: patience.verdict })
+    );
   }
 
-  const sizes = setups.map(({ ids }) => ids.length);
-  const nodes = [...new Set([Math.min(...sizes), Math.max(...sizes)])].join(" to ");
-  const disturbances = listed(["delays", ...faults.map((fault) => faultTexts[fault])]);
-  return {
-    ...check,
-    trySeed,
-    seeds: { ...runs, text: `random runs of ${nodes} nodes with ${disturbances}` },
-    repeat(learner, again) {
-      if (!isRandomRun(again)) return check.repeat(learner, again);
-      const { randomRun: number, steps } = again;
-      const found = "the same case as before";
-      // Other code may need more patience than that for which the steps were shortened.
-      return learner.tracedLines === undefined ? failureOf(learner, number, steps, found) : show(learner, again, found);
-    },
-    runAgain: (learner, again) =>
-      isRandomRun(again) ? show(learner, again, "") : (check.runAgain ?? check.repeat)(learner, again),
-  };
+  function repeat(learner: Learner, given: Json): Failure | null {
+    const [again, found] = [given as Again, "the same case as before"];
+    // Other code may need more patience than that for which the steps were shortened.
+    return learner.tracedLines === undefined
+      ? confirm(learner, again, again.steps, found)
+      : show(learner, again, found);
+  }
+
+  return { tryRun, repeat, runAgain: (learner: Learner, again: Json) => show(learner, again as Again, "") };
 }
 
-function isRandomRun(again: Json): again is Again {
-  return Object.hasOwn(Object(again), "randomRun");
+/** A failure that did not happen again still counts. */
+export function unrepeated(problem: Problem, again: unknown): Failure | null {
+  const advice = "To see the steps of this failure, use `node.random()` instead of `crypto`.";
+  return failureOf(findingOf(problem, [advice]), "in a run that did not repeat", again);
+}
+
+/** Takes the first offer wherever that fails too. An unusual request that the failure does not need would mislead. */
+function withPlainRequests(steps: readonly Step[], fails: (steps: readonly Step[]) => boolean): readonly Step[] {
+  return steps.reduce((kept, step, at) => {
+    const plain = step.kind === "request" && step.offer > 0 ? kept.with(at, { ...step, offer: 0 }) : null;
+    return plain !== null && fails(plain) ? plain : kept;
+  }, steps);
+}
+
+function isFreeRun(again: Json): boolean {
+  return Object.hasOwn(Object(again), "setup");
 }

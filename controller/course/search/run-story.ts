@@ -3,7 +3,7 @@
 import type { Body, Message } from "../../../device/node/index.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../../sim/nodes/surprises.ts";
-import { capitalized, count, listed } from "../../base/words.ts";
+import { count, listed } from "../../base/words.ts";
 import type { Sentence } from "../check.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
 import type { Offer } from "../play/rules.ts";
@@ -11,12 +11,20 @@ import { worldRecordingOf } from "../scenes/tracing.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
 import type { WorldRecording } from "../trace/world-recording.ts";
-import type { Narrate, RunRules, Scenario, Setup } from "./scenario.ts";
+import type { Narrate, Outage, RunRules, Setup, Task } from "./scenario.ts";
 
 /** Nodes that never stop would fill a story with their deeds. */
 const sentencesMax = 300;
 /** Each action of a user who takes over repeats all earlier moves. */
 const movesMax = 1_000;
+
+const actions = {
+  timer: "A timer of NODE ends.",
+  die: "NODE dies.",
+  restart: "NODE restarts, without what it had not saved.",
+  crash: "NODE crashes.",
+  start: "NODE is back, with only what it had saved.",
+};
 
 /** Collects a sentence for each step that has an effect, and for what the nodes do. */
 export class RunStory {
@@ -28,13 +36,11 @@ export class RunStory {
   readonly #deeds: Sentence[] = [];
   readonly #views = new Map<string, Body>();
   readonly #answered = new Set<Call>();
-  /** Once the network is calm, timers are not listed. */
-  #isCalm = false;
 
-  constructor(learner: Learner, scenario: Scenario, setup: Setup, seed: number) {
+  constructor(learner: Learner, task: Task, setup: Setup, seed: number) {
     const { ids, given = null } = setup;
     this.#ids = ids;
-    this.rules = scenario.rulesOf(learner, setup, (sentence) => this.#deeds.push(sentence));
+    this.rules = task.rulesOf(learner, { ...setup, seed }, (sentence) => this.#deeds.push(sentence));
     this.recording = worldRecordingOf(learner, { ...this.rules, ids, given, seed, movesMax, hasHandClocks: true });
     this.#add(`${listed(ids)} start. A message arrives only where a step says so.`);
   }
@@ -49,18 +55,27 @@ export class RunStory {
   }
 
   lost(flights: readonly Flight[]): void {
-    const names = flights.map(({ by, message }) => `"${this.#wordsOf(message).type}" from ${by} to ${message.dest}`);
-    this.#add(capitalized(`${listed([...new Set(names)])} ${flights.length === 1 ? "is" : "are"} lost.`));
+    this.#add(`${this.#namesOf(flights)} ${flights.length === 1 ? "is" : "are"} lost.`);
   }
 
-  acted(kind: "timer" | "restart" | "die", node: string): void {
-    if (kind === "timer") {
-      if (!this.#isCalm) this.#add(`A timer of ${node} ends.`);
-      return;
-    }
-    const text = kind === "die" ? `${node} dies.` : `${node} restarts, without what it had not saved.`;
+  released(flights: readonly Flight[]): void {
+    this.#add(`What was late now arrives: ${this.#namesOf(flights)}.`);
+  }
+
+  acted(kind: keyof typeof actions, node: string): void {
+    const text = actions[kind].replace("NODE", node);
     this.#add(text);
-    if (this.recording !== undefined) this.recording.nextFault = { text, place: null };
+    if (this.recording && kind !== "timer" && kind !== "start") this.recording.nextFault = { text, place: null };
+  }
+
+  endured({ days, timeouts, links = [], isLate }: Outage): void {
+    const long = days > 1_000 ? "Years pass. " : "A long time passes. ";
+    const time = timeouts === undefined ? long : timeouts === 0 ? "" : "A short time passes. ";
+    const between = links.map((link) => `between ${listed(link)}`).join(", and ");
+    const fates = links.length > 0 ? `Messages are ${isLate ? "late" : "lost"} ${between}. Others` : "Messages";
+    const text = `${time}${fates} arrive.`;
+    this.#add(text);
+    this.recording?.tell(text);
   }
 
   waited(ms: number): void {
@@ -68,29 +83,33 @@ export class RunStory {
   }
 
   calmed(hasWaiting: boolean): void {
-    this.#isCalm = true;
     this.#add(`${hasWaiting ? "All other messages arrive. " : ""}From now on, the network is calm.`);
   }
 
   /** Adds what the nodes have done in the latest turn. */
   catchUp(calls: readonly Call[], viewOf: (id: string) => Body): void {
-    const { narrator, placeOfView } = this.rules;
+    const { narrator } = this.rules;
     for (const node of this.sentences.length < sentencesMax ? this.#ids : []) {
       const [before = {}, now] = [this.#views.get(node), viewOf(node)];
       this.#views.set(node, now);
-      const deed = JSON.stringify(before) === JSON.stringify(now) ? null : narrator?.view(before, now);
-      if (deed) this.#deeds.push({ text: `${node} ${deed.text}.`, place: placeOfView?.({ now }) ?? null });
+      const deed = JSON.stringify(before) === JSON.stringify(now) ? null : narrator?.view?.(before, now);
+      if (deed) this.#deeds.push({ text: `${node} ${deed.text}.`, place: now["place"] ?? null });
     }
     for (const call of calls) {
       if (call.answer === null || this.#answered.has(call)) continue;
       this.#answered.add(call);
-      const deed = narrator?.answer(call);
+      const deed = narrator?.answer?.(call);
       if (deed) this.#deeds.push({ text: `${call.node} ${deed.text}.`, place: lineOfMessage(call.answer) });
     }
     for (const { text, place } of this.#deeds.splice(0)) {
       this.#add(text, place);
       this.recording?.tell(text, [], place);
     }
+  }
+
+  #namesOf(flights: readonly Flight[]): string {
+    const names = flights.map(({ by, message }) => `"${this.#wordsOf(message).type}" from ${by} to ${message.dest}`);
+    return listed([...new Set(names)]);
   }
 
   #wordsOf({ body }: Message): Body {

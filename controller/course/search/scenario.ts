@@ -1,12 +1,12 @@
 /** What a lab with nodes declares for the shared search: what may happen in a run, and what must hold. */
 
-import type { Json } from "../../../device/json.ts";
-import type { Body, Message } from "../../../device/node/index.ts";
+import type { Message } from "../../../device/node/index.ts";
 import type { SmallRun } from "../../../sim/nodes/surprises.ts";
 import type { Problem, Seeds, Sentence } from "../check.ts";
 import type { Narrator } from "../narration/surprise-story.ts";
-import type { PlayedRun, Rules } from "../play/rules.ts";
+import type { Rules } from "../play/rules.ts";
 import type { Learner } from "../script/learner.ts";
+import type { Play } from "../trace/play.ts";
 
 /**
  * What a task may allow besides late messages and late timers, which every task allows.
@@ -18,12 +18,29 @@ import type { Learner } from "../script/learner.ts";
  */
 export type Fault = "lose" | "repeat" | "restart" | "die";
 
+/** Time passes, in which timers end and messages arrive at once, except those between the pairs of nodes in `links`. */
+export type Outage = {
+  readonly kind: "outage";
+  readonly days: number;
+  /** Ends it sooner. Without this, timers are late, but one that is started again and again ends at least once a day. */
+  readonly timeouts?: number;
+  readonly links?: readonly (readonly string[])[];
+  /** Whether the messages on those links are held back. Default: they are lost. */
+  readonly isLate?: boolean;
+  /** A node that crashes at the beginning, and starts at the end. */
+  readonly down?: string;
+};
+
 /** The random runs of one check. */
-export type Scenario = {
+export type Scenario = Task & {
   /** How many runs belong to the verdict. */
   readonly runs: Pick<Seeds, "early" | "late">;
   /** The runs take turns with these. List a setup several times to give it more runs. */
-  readonly setups: readonly [Setup, ...Setup[]];
+  readonly setups: readonly [RandomSetup, ...RandomSetup[]];
+};
+
+/** What may happen in any run of a check, and what must hold. */
+export type Task = {
   readonly faults: readonly Fault[];
   /** The nodes that can restart. Default: all. */
   readonly restarting?: readonly string[];
@@ -32,29 +49,22 @@ export type Scenario = {
   /** The node whose first request begins each run. Default: requests come at any step. */
   readonly opensAt?: string;
   /** Called at the start of each run. `narrate` is present only in a run that is shown. */
-  rulesOf(learner: Learner, setup: Setup, narrate?: Narrate): RunRules;
+  rulesOf(learner: Learner, setup: Setup & { readonly seed: number }, narrate?: Narrate): RunRules;
 };
 
 /** Adds a sentence to the story of a run. */
 export type Narrate = (sentence: Sentence) => void;
 
-/** The nodes of a run, and its limits. */
-export type Setup = {
-  readonly ids: readonly string[];
-  readonly stepsMax: number;
-  readonly requestsMax: number;
-  /** What else the rules need, as in a `Play`. */
-  readonly given?: Json;
-};
+/** The nodes of a run, and what else its rules need. */
+export type Setup = Pick<Play, "ids" | "given">;
 
-/** The rules of one run. */
-export type RunRules = Omit<Rules, "judge" | "review" | "allows"> & {
+/** The same, with the limits of a random run. */
+export type RandomSetup = Setup & { readonly stepsMax: number; readonly requestsMax: number };
+
+/** The rules of one run. As in a run by hand, `judge` finds what no time can repair. It is called after each turn. */
+export type RunRules = Rules & {
   /** Returns what is wrong if the run ends now. While it finds a problem, the nodes get more time to repair it. */
-  readonly judge: (run: SmallRun) => Problem | null;
-  /** Called after each turn. Returns a problem that no time can repair, or `null`. */
-  readonly watch?: ((run: PlayedRun) => Problem | null) | undefined;
+  readonly judgeEnd?: ((run: SmallRun) => Problem | null) | undefined;
   /** Describes answers, and changes of what clients see. Default: the rules narrate. */
-  readonly narrator?: Pick<Narrator, "view" | "answer">;
-  /** The learner's line that caused a change in what clients see. Default: unknown. */
-  readonly placeOfView?: ((change: { readonly now: Body }) => string | null) | undefined;
+  readonly narrator?: Narrator;
 };

@@ -9,9 +9,10 @@
 import type { Random } from "../../../device/random.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { FreeRun, MessageStep, Step } from "./free-run.ts";
-import type { Setup } from "./scenario.ts";
+import type { RandomSetup } from "./scenario.ts";
 
-type Kind = Step["kind"];
+/** Only plans have outages: here, single steps make them. */
+type Kind = Exclude<Step["kind"], "outage" | "release">;
 
 /** For each kind of step, the weights from which a run draws one. */
 const weightsOfKinds: Readonly<Record<Kind, readonly number[]>> = {
@@ -56,7 +57,7 @@ const waitsMs = [60_000, 48 * 3_600_000];
 const missesMax = 12;
 
 /** Takes random steps in a run, and returns them. */
-export function playAtRandom(run: FreeRun, setup: Setup, random: Random): readonly Step[] {
+export function playAtRandom(run: FreeRun, setup: RandomSetup, random: Random): readonly Step[] {
   return new Scheduler(run, setup, random).play();
 }
 
@@ -64,7 +65,7 @@ class Scheduler {
   readonly #run: FreeRun;
   readonly #random: Random;
   readonly #steps: Step[] = [];
-  readonly #setup: Setup;
+  readonly #setup: RandomSetup;
   #requestsMax: number;
   readonly #haste: number;
   readonly #spreads: Readonly<Record<"place" | "type", readonly number[]>>;
@@ -81,7 +82,7 @@ class Scheduler {
   /** The node that has had the latest turn. */
   #latest = "";
 
-  constructor(run: FreeRun, setup: Setup, random: Random) {
+  constructor(run: FreeRun, setup: RandomSetup, random: Random) {
     const { between, pick } = random;
     this.#run = run;
     this.#random = random;
@@ -138,7 +139,7 @@ class Scheduler {
   #take(step: Step): void {
     this.#steps.push(step);
     this.#run.take(step);
-    if (step.kind === "wait" || step.kind === "lose" || step.kind === "mute") return;
+    if (!("node" in step) || step.node === undefined || step.kind === "lose" || step.kind === "mute") return;
     this.#latest = step.node;
     this.#turns.set(step.node, (this.#turns.get(step.node) ?? 0) + 1);
     this.#weighNewMessages();

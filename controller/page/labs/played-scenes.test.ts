@@ -14,10 +14,15 @@ test.each([
   [5, "prefers-the-longer-log.ts", 3, /lacks an entry/],
   [13, "counts-its-unflushed-log.ts", 1, /only on the disk of n2/],
   [13, "commits-an-old-term.patch", 6, /different entries/],
-  [13, "compares-only-lengths.patch", "4", /entries are never lost/],
+  [13, "compares-only-lengths.patch", "random", /entries are never lost/],
 ] as const)("lab %i: %s fails again when taken over, and no action accuses its fix", (lab, file, again, problem) => {
   const [check, wrong] = [checks[lab], bundleOf(answerOf(lab, `wrong/${file}`))];
-  const { play, steps } = traceOf(check, wrong, check.repeat(loadLearner(wrong), again));
+  const learner = loadLearner(wrong);
+  const { play, steps } = traceOf(
+    check,
+    wrong,
+    again === "random" ? check.trySeed(learner, 1) : check.repeat(learner, again),
+  );
   expect(steps.every(({ moveCount }) => moveCount !== undefined)).toBe(true);
   expect(steps.flatMap(({ notes = [] }) => notes).join()).toMatch(/\) returns /);
   const replayed = traceOfPlay(check, wrong, play);

@@ -190,11 +190,6 @@ export class Cluster {
       this.#input(`lost: #${number} ${nameMessage(message)}`);
   }
 
-  /** Drops the message at this position of the queue. */
-  dropAt(place: number): void {
-    this.#lose(this.queue.splice(place, 1));
-  }
-
   /** Delivers a message written by the test: a late or repeated one, or one from a board that does not exist. */
   inject(message: Message): void {
     this.#settings.onAction?.({ kind: "inject", message });

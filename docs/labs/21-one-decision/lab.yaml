@@ -66,7 +66,7 @@ mistakes:
     hint: |
       One value in this run is the empty text. `if (value)` and `value || other` treat it as no value. Does your code?
   half:
-    when: 'has [246] nodes[^]*has decided'
+    when: '(has [246] nodes|and n[246] start)[^]*has decided'
     hint: |
       This run has an even number of nodes. Two halves share no node. Does your majority need more than half?
 

@@ -1,12 +1,12 @@
 /** Checks of code that two threads run at the same time, in all orders of their steps. */
 
-import type { Json } from "../../../../device/json.ts";
-import { createRandom } from "../../../../device/random.ts";
-import { count, grouped, listed, ordinal } from "../../../base/words.ts";
-import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import type { Check, Failure, Sentence } from "../../check.ts";
+import { createRandom, type Random } from "../../../../device/random.ts";
+import { count, grouped, listed } from "../../../base/words.ts";
+import { pictured } from "../../../experiment/report/figure.ts";
+import type { Check, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { type Finding, type LongCase, withLongCases } from "../../scenes/long-case.ts";
+import { caseCheck, type Finding } from "../../scenes/cases.ts";
+import { type LongCase, withLongCases } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
 import { Process, RunningThread, type TakenStep, threadNames } from "./threads.ts";
 
@@ -16,8 +16,6 @@ const stepsMax = 200;
 const earlySteps = 30;
 /** The random orders in which thread 1 stops. */
 const stoppedOrders = 100;
-/** Enough switches to cover all 20 interleavings of two threads with three steps each. */
-const switchesMax = 5;
 const runsMax = 5_000;
 /** Thread 2 stops interfering after this many steps of thread 1, which may double its pauses between tries. */
 const contestedStepsMax = 100_000;
@@ -25,73 +23,35 @@ const contestedStepsMax = 100_000;
 const shownStepsMax = 6;
 
 /** One order of the steps of two threads. */
-type Run = {
+type Order = {
+  /** After which numbers of steps the processor switches. */
+  readonly switches: readonly number[];
+  /** How often each thread adds 1. */
   readonly times: number;
-  /** The places, counted in steps, at which the processor could have switched to the other thread. */
-  readonly places: readonly number[];
-  readonly steps: readonly TakenStep[];
-  readonly process: Process;
-  /** The numbers of the threads that never finish. */
-  readonly stuck: readonly number[];
-};
-
-type RunOptions = {
   /** The number of steps after which the first thread stops for good. Default: it does not stop. */
-  readonly stop?: number | null;
-  /** How often each thread adds 1. Default: once. */
-  readonly times?: number;
-  /** Whether to record the learner's lines. */
-  readonly isShown?: boolean;
+  readonly stop?: number;
 };
 
-/** A larger case: how often each thread adds, and after which numbers of steps the processor switches. */
-type Order = { readonly switches: readonly number[]; readonly times: number };
+const plainOrder: Order = { switches: [], times: 1 };
 
 /** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. In larger cases they add again. */
-const smallOrdersCheck: Check = {
-  search(learner) {
-    let runs = 0;
-    let lists: (readonly number[])[] = [[]];
-    for (let length = 0; length <= switchesMax; length += 1) {
-      const longer: (readonly number[])[] = [];
-      for (const switches of lists) {
-        if (runs === runsMax) break;
-        runs += 1;
-        const run = runThreads(learner, switches);
-        const problem = problemOf(run);
-        if (problem !== null) {
-          const found = `in the ${ordinal(runs)} order of the steps`;
-          // The second run finds the learner's lines. If the code uses `crypto`, it may not fail again.
-          const failure = smallOrdersCheck.repeat(learner, switches) ?? failureOf(run, problem, found, switches);
-          return { summary: found, failure: { ...failure, found } };
-        }
-        // A run with one more switch is identical up to the last switch, so only later places are new.
-        const first = (switches.at(-1) ?? -1) + 1;
-        for (const place of run.places) if (place >= first) longer.push([...switches, place]);
-      }
-      lists = longer;
-    }
-    const areAll = runs < runsMax && lists.length === 0;
-    return { summary: `right in ${areAll ? "all " : ""}${count(runs, "order")} of the steps`, failure: null };
+const smallOrdersCheck = caseCheck<Order>({
+  noun: "order",
+  list: () => [plainOrder],
+  run(learner, order, all) {
+    const { finding, places } = runThreads(learner, order);
+    // A run with one more switch is identical up to the last switch, so only later places are new.
+    const later = places.filter((place) => place > (order.switches.at(-1) ?? -1)).slice(0, runsMax - all.length);
+    for (const place of later) all.push({ ...order, switches: [...order.switches, place] });
+    return finding;
   },
-  repeat(learner, again) {
-    const { switches, times } = (Array.isArray(again) ? { switches: again, times: 1 } : again) as Order;
-    const run = runThreads(learner, switches, { times, isShown: true });
-    const problem = problemOf(run);
-    return problem === null ? null : failureOf(run, problem, "the same order as before", again);
-  },
-  trySeed(learner, seed) {
-    const { switches, times } = orderOf(seed);
-    const run = runThreads(learner, switches, { times });
-    const problem = problemOf(run);
-    if (problem === null) return null;
-    const first = failureOf(run, problem, `a random run, seed ${seed}`, { switches, times });
-    return { ...(smallOrdersCheck.repeat(learner, first.again) ?? first), found: first.found };
-  },
-};
+  show: (learner, order) => runThreads(learner, order, true).finding,
+  draw: drawOrder,
+  found: (nth) => `in the ${nth} order of the steps`,
+  summary: (counted, { length }) => `right in ${length < runsMax ? "all " : ""}${counted} of the steps`,
+});
 
-function orderOf(seed: number): Order {
-  const random = createRandom(seed);
+function drawOrder(random: Random): Order {
   const times = random.between(2, 5);
   return { times, switches: Array.from({ length: earlySteps }, (_, place) => place).filter(() => random.chance(1, 2)) };
 }
@@ -115,38 +75,33 @@ export const allOrdersCheck = withLongCases(smallOrdersCheck, [contention]);
 
 /** If one thread stops at any step and never continues, the other one must still finish. */
 export const nonBlockingCheck: Check = {
-  usualCase: { stop: stepsMax, switches: [1] },
-  search(learner) {
-    for (let seed = 0; seed <= stoppedOrders; seed += 1) {
-      const { switches, times } = seed === 0 ? { switches: [], times: 1 } : orderOf(seed);
-      for (let stop = 0; stop < (seed === 0 ? stepsMax : earlySteps); stop += 1) {
-        const run = runThreads(learner, switches, { stop, times });
-        const first = blockingOf(run, stop, { stop, switches, times });
-        const failure = first && (nonBlockingCheck.repeat(learner, first.again) ?? first);
-        if (failure !== null) return { summary: failure.found, failure };
-        if (run.steps.filter(({ thread }) => thread === 0).length < stop) break;
-      }
-    }
-    return { summary: "holds wherever thread 1 stops", failure: null };
-  },
-  repeat(learner, again) {
-    const { stop = Number(again), switches = [], times = 1 } = Object(again);
-    return blockingOf(runThreads(learner, switches, { stop, times, isShown: true }), stop, again);
-  },
+  ...caseCheck<Required<Order>>({
+    noun: "order",
+    list() {
+      const drawn = Array.from({ length: stoppedOrders }, (_, at) => drawOrder(createRandom(at + 1)));
+      return [plainOrder, ...drawn].map((order) => ({ ...order, stop: 0 }));
+    },
+    run(learner, order, all) {
+      const { finding, steps } = runThreads(learner, order);
+      const isReached = steps.filter(({ thread }) => thread === 0).length === order.stop;
+      const stop = order.stop + 1;
+      if (isReached && stop < (order.times === 1 ? stepsMax : earlySteps)) all.push({ ...order, stop });
+      return finding;
+    },
+    show: (learner, order) => runThreads(learner, order, true).finding,
+    found: (_nth, { stop }) => `thread 1 stops after ${count(stop, "step")}`,
+    summary: () => "holds wherever thread 1 stops",
+  }),
+  usualCase: { switches: [1], times: 1, stop: stepsMax } satisfies Order,
 };
 
-function blockingOf(run: Run, stop: number, again: Json): Failure | null {
-  if (run.stuck.length === 0 && run.process.stop === null) return null;
-  const found = `thread 1 stops after ${count(stop, "step")}`;
-  return failureOf(run, "Thread 1 has stopped, and thread 2 never finishes.", found, again);
-}
-
-/** Runs both threads. With `stop`, the first one stops after that many steps, and the second one then runs alone. */
-function runThreads(
-  learner: Learner,
-  switches: readonly number[],
-  { stop = null, times = 1, isShown = false }: RunOptions = {},
-): Run {
+/**
+ * Runs both threads. `places` are the numbers of steps after which the processor could have switched to the other one.
+ *
+ * @param isShown whether to record the learner's lines
+ */
+function runThreads(learner: Learner, order: Order, isShown = false) {
+  const { switches, times, stop } = order;
   beat();
   const process = new Process(learner, () => isShown);
   const takenMax = stepsMax * times;
@@ -163,8 +118,9 @@ function runThreads(
     if (isChoice ? switches.includes(steps.length) : !running.canRun) [running, other] = [other, running];
     steps.push(...running.run());
   }
-  const stuck = threads.filter(({ isDone, number }) => !isDone && (stop === null || number === 1));
-  return { times, places, steps, process, stuck: stuck.map(({ number }) => number + 1) };
+  const stuck = threads.filter(({ isDone }) => !isDone).map(({ number }) => number + 1);
+  const problem = process.stop?.message ?? problemOf(order, stuck, process.counter);
+  return { places, steps, finding: problem === null ? null : findingOf(steps, problem, process) };
 }
 
 /**
@@ -219,9 +175,11 @@ function contend(learner: Learner, triesMax: number, isShown: (taken: number) =>
   return { taken, steps: [...firstTry, ...others, ...lastTry, ...steps], process, problem };
 }
 
-function problemOf({ times, process: { counter, stop }, stuck }: Run): string | null {
+/** @param stuck the numbers of the threads that have not finished */
+function problemOf({ times, stop }: Order, stuck: readonly number[], counter: number): string | null {
+  if (stop !== undefined) return stuck.includes(2) ? "Thread 1 has stopped, and thread 2 never finishes." : null;
   const loss = `Both threads added 1${times === 1 ? "" : `, ${times} times each`}, but the counter is ${counter}.`;
-  return stop?.message ?? stuckProblemOf(stuck) ?? (counter === 2 * times ? null : loss);
+  return stuckProblemOf(stuck) ?? (counter === 2 * times ? null : loss);
 }
 
 function stuckProblemOf(stuck: readonly number[]): string | null {
@@ -229,7 +187,7 @@ function stuckProblemOf(stuck: readonly number[]): string | null {
   return stuck.length === 2 ? "Neither thread ever finishes." : `Thread ${stuck[0]} never finishes.`;
 }
 
-function failureOf({ steps, process }: Run, problem: string, found: string, again: Json): Failure {
+function findingOf(steps: readonly TakenStep[], problem: string, process: Process): Finding {
   const unyielded = [...new Set(process.processor.unyielded.values())];
   const advice = unyielded.length === 0 ? "" : ` A step does nothing without \`yield\`: see ${listed(unyielded)}.`;
   const left = steps.slice(earlySteps, -shownStepsMax);
@@ -238,11 +196,11 @@ function failureOf({ steps, process }: Run, problem: string, found: string, agai
     text: "takes more steps",
     place: null,
   }));
-  return { ...explained(steps.toSpliced(earlySteps, left.length, ...others), problem + advice, process), found, again };
+  return explained(steps.toSpliced(earlySteps, left.length, ...others), problem + advice, process);
 }
 
 /** If the code has failed, that is the problem of the run instead of `problem`. */
-function explained(steps: readonly TakenStep[], problem: string, { stop, recording }: Process): Finding & Pictured {
+function explained(steps: readonly TakenStep[], problem: string, { stop, recording }: Process): Finding {
   const events = steps.map(({ thread, text }) => ({ node: `thread ${thread + 1}`, mark: "●", text }) as const);
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
   const figure = pictured({ kind: "events", nodes: threadNames, events });

@@ -40,7 +40,7 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
       faults: restarts ? ["lose", "restart"] : ["lose"],
       isPrompt: ({ src, dest }) => src === dest,
       // Later, a lost order would hide one that was counted twice.
-      watch: ({ world, calls }) => (mayRepeat ? null : excessOf(calls.length, world.peek("shop", view))),
+      judge: ({ world, calls }) => (mayRepeat ? null : excessOf(calls.length, world.peek("shop", view))),
     },
     judge: mayRepeat ? judgeLoss : judge,
     byHand: {
@@ -52,8 +52,7 @@ export function requestCheck(surprises: readonly SurpriseKind[], mayRepeat = fal
       judge: (run, isOver) => (mayRepeat ? null : judgeExcess(run)) ?? (isOver ? judgeLoss(run) : null),
     },
     narrator,
-    client: "person",
-    hidesAnswers: true,
+    looks: { client: "person", hidesAnswers: true },
   });
 }
 
@@ -303,9 +302,7 @@ const narrator: Narrator = {
     const [old, total] = [totalOf(before), totalOf(now)];
     return old === total ? null : { label: `total ${total}`, text: `has counted ${total}` };
   },
-  answer: () => null,
   topic: ({ body }) => `"${body.type}"`,
-  remark: () => "",
 };
 
 function totalOf({ total = 0 }: Body): number {

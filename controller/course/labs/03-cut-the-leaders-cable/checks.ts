@@ -1,6 +1,6 @@
 /** Checks a learner's experiment: it must show how long no board answers, in the simulator and on a real bench. */
 
-import type { Json } from "../../../../device/json.ts";
+import type { Bench } from "../../../../hardware/model.ts";
 import { formatDurationUs } from "../../../../sim/kernel/duration.ts";
 import { adrift } from "../../../base/invocation.ts";
 import { painter } from "../../../base/paint.ts";
@@ -8,9 +8,10 @@ import { capitalized, count, ordinal, seconds } from "../../../base/words.ts";
 import type { FaultSpan } from "../../../experiment/analysis/chronicle.ts";
 import type { ConcludedRun } from "../../../experiment/analysis/conclude.ts";
 import { simulateAndConclude } from "../../../experiment/analysis/whole-run.ts";
+import type { Experiment } from "../../../experiment/model.ts";
 import { faultSentence, healSentence } from "../../../experiment/report/fault-words.ts";
 import { drawLanes } from "../../../experiment/report/lanes.ts";
-import { type Check, type Failure, plainStory, type Sentence } from "../../check.ts";
+import { type Check, type Failure, type Outcome, outcomeOf, plainStory, type Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import type { Learner } from "../../script/learner.ts";
 import { drawGaps, gapOf, waitOf } from "./gap.ts";
@@ -19,9 +20,6 @@ import type { LearnersExperiment } from "./learners-experiment.ts";
 /** Each of these seeds elects a different leader. */
 const seeds = [1, 2, 3];
 
-/** With its margin, the picture fits into 80 columns. */
-const columns = 76;
-
 /** The check that the experiment interrupts the service, and expects the right length of the gap. */
 export const gapCheck: Check = {
   search(learner) {
@@ -29,7 +27,7 @@ export const gapCheck: Check = {
     for (const seed of seeds) {
       const run = runExperiment(learner, seed);
       const failure = failureOf(learner, run, seed);
-      if (failure !== null) return { summary: failure.found, failure };
+      if (failure !== null) return outcomeOf(failure);
       lengthsUs.push(gapOf(run)?.answeredAgainUs ?? 0);
     }
     const [shortest, longest] = [Math.min(...lengthsUs), Math.max(...lengthsUs)].map(seconds);
@@ -52,23 +50,19 @@ export const secondBenchCheck: Check = {
       const picture = drawGaps([...simulated, [kind, gap]]);
       return { summary: `no board of the ${kind} bench answered ${waitOf(gap)}`, picture, failure: null };
     }
-    const failure: Failure = {
-      problem: "So far, this version of the experiment has run only in the simulator.",
-      found: "no run on a real bench",
-      picture: drawGaps(simulated),
-      story: plainStory(secondRunSteps),
-      again: null,
-    };
-    return { summary: failure.found, failure };
+    const problem = "So far, this version of the experiment has run only in the simulator.";
+    const command = `${adrift} run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local`;
+    return awaitingRun({ problem, found: "no run on a real bench", picture: drawGaps(simulated) }, command, "gap");
   },
   repeat: (learner) => secondBenchCheck.search(learner).failure,
 };
 
-const secondRunSteps = [
-  "Open a second terminal in the same folder, and run:",
-  `${adrift} run my-labs/03-cut-the-leaders-cable/cut.yaml --bench local`,
-  "When the run has ended, its gap appears here.",
-];
+/** The result of a check that needs a run of `command`, of which it will show the `subject`. */
+export function awaitingRun(failure: Omit<Failure, "story" | "again">, command: string, subject: string): Outcome {
+  const steps = ["Open a second terminal in the same folder, and run:", command];
+  const story = plainStory([...steps, `When the run has ended, its ${subject} appears here.`]);
+  return outcomeOf({ ...failure, story, again: null });
+}
 
 /** The bundler has checked the file. */
 function experimentOf(learner: Learner): LearnersExperiment {
@@ -77,11 +71,21 @@ function experimentOf(learner: Learner): LearnersExperiment {
 
 function runExperiment(learner: Learner, seed: number): ConcludedRun {
   const { experiment, bench } = experimentOf(learner);
+  return simulate(experiment, bench, seed);
+}
+
+/** Runs an experiment in the simulator, and shows the judge that it is not stuck. */
+export function simulate(experiment: Experiment, bench: Bench, seed: number): ConcludedRun {
   const shouldContinue = (): boolean => {
     beat();
     return true;
   };
   return simulateAndConclude(experiment, bench, { seed, shouldContinue });
+}
+
+/** The timeline of a run. With its margin, it fits into 80 columns. */
+export function lanesOf(run: ConcludedRun): readonly string[] {
+  return drawLanes(run, 76, painter(false));
 }
 
 function failureOf(learner: Learner, run: ConcludedRun, seed: number): Failure | null {
@@ -90,9 +94,9 @@ function failureOf(learner: Learner, run: ConcludedRun, seed: number): Failure |
   return {
     problem,
     found: `in the ${ordinal(seeds.indexOf(seed) + 1)} of ${count(seeds.length, "run")}`,
-    picture: drawLanes(run, columns, painter(false)),
+    picture: lanesOf(run),
     story: storyOf(run, experimentOf(learner)),
-    again: seed satisfies Json,
+    again: seed,
   };
 }
 

@@ -1,29 +1,22 @@
 /** Checks for three voting rules, which replace Raft's own in small elections and in random runs. */
 
-import type { Json } from "../../../../device/json.ts";
 import { type Rules, rules } from "../../../../device/raft/index.ts";
-import type { Cluster } from "../../../../device/raft/scripted/cluster.ts";
 import { count, grouped, listed } from "../../../base/words.ts";
-import { picturedLogs } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
-import { beat } from "../../judge/pulse.ts";
+import type { Check } from "../../check.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
 import { requestTo } from "../../play/scene-moves.ts";
-import { replayOf, sceneRules, withResultsShown } from "../../play/scene-rules.ts";
-import { Caller, orStop, Stop } from "../../scenes/caller.ts";
-import { findingOf, type LongCase, withLongCases } from "../../scenes/long-case.ts";
+import { sceneRules, withResultsShown } from "../../play/scene-rules.ts";
+import { Caller } from "../../scenes/caller.ts";
+import { findingOf } from "../../scenes/cases.ts";
+import type { LongCase } from "../../scenes/long-case.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
-import {
-  boardsOf,
-  endWithStop,
-  failureOfSeed,
-  type Logs,
-  RaftScene,
-  startElection,
-  termsOf,
-} from "../../scenes/scene.ts";
+import { boardsOf, type Logs, play, RaftScene, startElection, termsOf } from "../../scenes/scene.ts";
+import { type PlayScene, sceneCheck } from "../../scenes/scene-check.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
+
+/** Raft's rules at one board, overridden by the learner's. */
+type RulesOf = (learner: Learner, id: string) => Rules;
 
 /** An election in which some boards become candidates in the same term. */
 export type Election = {
@@ -42,29 +35,16 @@ export type Election = {
  * @param isComplete Whether to use the learner's `isLogUpToDate` as well. If so, random runs must pass too.
  */
 export function voteCheck(elections: readonly Election[], isComplete: boolean): Check {
-  const rulesFor = (learner: Learner) => (id: string) => rulesOf(learner, id, isComplete);
-  const byHand = (learner: Learner, play: Play) =>
-    playRules(learner, play, (id) => withResultsShown(learner, rulesOf(learner, id, isComplete)));
-  function repeat(learner: Learner, again: Json): Failure | null {
-    const recordingOf = (scene: RaftScene) => replayOf(learner, scene, byHand);
-    if (typeof again === "string") return failureOfSeed(learner, rulesFor(learner), again, recordingOf);
-    const election = elections[Number(again)];
-    if (election === undefined) return null;
-    const logs = election.logs.map((log) => log ?? []);
-    const scene = new RaftScene(rulesFor(learner), logs);
-    const failure = failureOf(learner, scene, election, again);
-    return failure && { ...failure, recording: recordingOf(scene) };
-  }
-  const small: Check = {
-    repeat,
-    playing: { usual: usualElection, rulesOf: byHand },
-    search(learner) {
-      const failed = firstFailure(elections, "election", (_, place) => repeat(learner, place));
-      return failed ?? { summary: `right in all ${count(elections.length, "election")}`, failure: null };
-    },
-    ...(isComplete && { trySeed: (learner, seed) => repeat(learner, `${seed}`) }),
-  };
-  return withLongCases(small, [manyBoards, ...(isComplete ? [longLogs] : [])]);
+  const tested: RulesOf = (learner, id) => rulesOf(learner, id, isComplete);
+  return sceneCheck({
+    noun: "election",
+    summary: (counted) => `right in all ${counted}`,
+    scenes: elections.map((election) => electionScene(election, tested)),
+    longCases: [manyBoards(tested), ...(isComplete ? [longLogs(tested)] : [])],
+    hasRandomRuns: isComplete,
+    usual: usualElection,
+    rulesOf: (learner, played) => playRules(learner, played, (id) => withResultsShown(learner, tested(learner, id))),
+  });
 }
 
 /** Two candidates compete for the vote of a node that lacks an entry. */
@@ -75,7 +55,11 @@ const usualElection: Omit<Play, "seed"> = {
 };
 
 /** The rules for playing by hand. The entries that a majority has at the start count as committed. */
-export function playRules(learner: Learner, { ids, given, seed }: Play, tested: (id: string) => Rules): PlayRules {
+export function playRules(
+  learner: Learner,
+  { ids, given, seed }: Omit<Play, "moves">,
+  tested: (id: string) => Rules,
+): PlayRules {
   const logs = given as Logs;
   const scene = new RaftScene(tested, logs, String(seed));
   const { cluster } = scene;
@@ -96,10 +80,10 @@ export function playRules(learner: Learner, { ids, given, seed }: Play, tested: 
 export const wideNumbers = [1, 2, 3, 9, 10, 11, 100, 257, 1_001, 65_537, 2_000_001, 2 ** 32 + 1];
 
 /** Asks the rules directly about clusters that are too large to draw. */
-const manyBoards: LongCase = {
+export const manyBoards = (tested: RulesOf): LongCase => ({
   sizes: [1_100],
   run(learner, sizeMax) {
-    const { majorityOf, isVoteFree } = rulesOf(learner, "n1", false);
+    const { majorityOf, isVoteFree } = tested(learner, "n1");
     for (let size = 1; size <= sizeMax; size += 1) {
       const votes = majorityOf(size);
       if (votes === rules.majorityOf(size)) continue;
@@ -116,13 +100,13 @@ const manyBoards: LongCase = {
     }
     return null;
   },
-};
+});
 
 /** Asks the rule directly about logs that are too long to draw. */
-const longLogs: LongCase = {
+export const longLogs = (tested: RulesOf): LongCase => ({
   sizes: [3, 6, wideNumbers.length],
   run(learner, size) {
-    const { isLogUpToDate } = rulesOf(learner, "n1", true);
+    const { isLogUpToDate } = tested(learner, "n1");
     const numbers = wideNumbers.slice(0, size);
     const logs = [[0, 0] as const, ...numbers.flatMap((term) => numbers.map((length) => [term, length] as const))];
     const textOf = (term: number, length: number) =>
@@ -137,7 +121,7 @@ const longLogs: LongCase = {
     }
     return null;
   },
-};
+});
 
 /** One candidate with as many dead boards as Raft tolerates; and two whose requests arrive in every order. */
 export const singleLeaderElections: readonly Election[] = [3, 4, 5, 6].flatMap((size): Election[] => {
@@ -181,7 +165,6 @@ export const readMajority = numberReader(
   (votes) => Number.isInteger(votes) && votes >= 1,
 );
 
-/** Raft's rules, overridden by the learner's. */
 function rulesOf(learner: Learner, id: string, isComplete: boolean): Rules {
   const caller = new Caller(learner, id);
   return {
@@ -198,44 +181,37 @@ function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
   });
 }
 
-function failureOf(learner: Learner, { cluster, ids }: RaftScene, election: Election, again: Json): Failure | null {
-  beat();
-  learner.journal.clear();
-  const { logs, winner } = election;
-  const alive = ids.filter((_, place) => logs[place] !== null);
-  const lastTerm = Math.max(0, ...logs.flatMap((log) => log ?? []));
-  for (const id of ids) if (!alive.includes(id)) cluster.crash(id);
-  const dead = listed(ids.filter((id) => !alive.includes(id)));
-  const sentences = dead === "" ? [] : [`${dead} ${dead.includes(" ") ? "are" : "is"} dead.`];
-  const stop = orStop(() => elect(cluster, election, lastTerm, sentences));
-  const leaders = alive.filter((id) => cluster.raft(id).role === "leader");
-  const story = [...plainStory([...sentences, ...leaders.map((id) => `${id} becomes leader.`)])];
-  const problem =
-    stop instanceof Stop ? endWithStop({ cluster, story }, stop) : problemOf(leaders, winner, lastTerm + 1);
-  if (problem === null) return null;
-  const rows = ids.map((name, place) => {
-    const remark = leaders.includes(name) ? "leads" : alive.includes(name) ? "" : "dead";
-    return { name, entries: logs[place] ?? null, remark };
-  });
-  return { problem, found: "the same election as before", ...picturedLogs(rows), story, again };
+/** The scene of an election. Its picture has the logs from before it. */
+export function electionScene(election: Election, tested: RulesOf): PlayScene {
+  return (learner) => {
+    const scene = new RaftScene(
+      (id) => tested(learner, id),
+      election.logs.map((log) => log ?? []),
+    );
+    const problem = play(learner, scene, () => elect(scene, election));
+    const logs = scene.ids.map((name, place) => {
+      const entries = election.logs[place] ?? null;
+      return { name, entries, remark: entries === null ? "dead" : leadersOf(scene).includes(name) ? "leads" : "" };
+    });
+    return { scene, problem, logs };
+  };
 }
 
-/** Holds the election of the term after `lastTerm`, and adds its steps to `sentences`. */
-function elect(
-  cluster: Cluster,
-  { logs, candidates, reversed = [], winner }: Election,
-  lastTerm: number,
-  sentences: string[],
-): void {
+/** Holds the election of the next term. Returns what is wrong with its result. */
+function elect(scene: RaftScene, { logs, candidates, reversed = [], winner }: Election): string | null {
+  const { cluster, ids } = scene;
+  const lastTerm = Math.max(0, ...scene.firstLogs.flat());
+  const dead = ids.filter((_, place) => logs[place] === null);
+  for (const id of dead) cluster.crash(id);
+  if (dead.length > 0) scene.note(`${listed(dead)} ${dead.length > 1 ? "are" : "is"} dead.`);
   for (const id of candidates) {
-    const formerLeader = boardsOf(logs.length).findLast((other) => other !== id) ?? id;
-    const stop = startElection(cluster, id, formerLeader, lastTerm);
-    sentences.push(`${id} asks all nodes for their votes in term ${lastTerm + 1}.`);
+    const stop = startElection(cluster, id, ids.findLast((other) => other !== id) ?? id, lastTerm);
+    scene.note(`${id} asks all nodes for their votes in term ${lastTerm + 1}.`);
     if (stop !== null) throw stop;
   }
   try {
     for (const id of reversed) {
-      sentences.push(`The request of ${candidates.at(-1)} reaches ${id} first.`);
+      scene.note(`The request of ${candidates.at(-1)} reaches ${id} first.`);
       cluster.deliver({ type: "vote", from: candidates.at(-1) ?? "", to: id });
     }
     cluster.settle({ type: "vote" });
@@ -243,11 +219,17 @@ function elect(
     for (const message of cluster.messages()) {
       if (message.type !== "voteReply") continue;
       const { from, to, granted } = message;
-      if (granted) sentences.push(`${from} votes for ${to}.`);
-      else if (to === winner) sentences.push(`${from} refuses to vote for ${to}.`);
+      if (granted) scene.note(`${from} votes for ${to}.`);
+      else if (to === winner) scene.note(`${from} refuses to vote for ${to}.`);
     }
   }
   cluster.settle({ type: "voteReply" });
+  for (const id of leadersOf(scene)) scene.note(`${id} becomes leader.`);
+  return problemOf(leadersOf(scene), winner, lastTerm + 1);
+}
+
+function leadersOf({ ids, cluster }: RaftScene): readonly string[] {
+  return ids.filter((id) => cluster.raft(id).role === "leader");
 }
 
 function lackText(leader: string): string {

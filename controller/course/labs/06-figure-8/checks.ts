@@ -4,8 +4,9 @@ import { type Rules, rules } from "../../../../device/raft/index.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import { Caller } from "../../scenes/caller.ts";
+import { caseCheck, type Finding } from "../../scenes/cases.ts";
 import { valueText } from "../../scenes/results.ts";
-import { failureOfScene, play, RaftScene } from "../../scenes/scene.ts";
+import { findingOfScene, play, RaftScene } from "../../scenes/scene.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import type { Bench } from "../../types.ts";
 
@@ -17,32 +18,36 @@ const broken: Rules = { ...correct, mayCommitByCounting: () => true };
 
 /** Checks that a schedule exposes the broken rule, and does no damage under the correct rules. */
 export const figure8Check: Check = {
-  search(learner) {
-    const failure = figure8Check.repeat(learner, null);
-    return { summary: failure?.found ?? "the broken Raft loses an entry, and the correct one does not", failure };
-  },
+  ...caseCheck({
+    list: () => [null],
+    run: judgeSchedule,
+    summary: () => "the broken Raft loses an entry, and the correct one does not",
+  }),
   tracePassed(learner) {
     const { scene, problem } = runSchedule(learner, broken);
     return scene.recording?.end(problem ?? "");
   },
-  repeat(learner) {
-    const { scene, faults, dropped, problem: loss } = runSchedule(learner, broken);
-    if (scene.isStopped) return failureOfScene(scene, loss, "with the broken rule", null);
-    if (faults > faultsMax) {
-      const problem = `The schedule has ${count(faults, "fault")}. ${faultsMax} are enough.`;
-      return failureOfScene(scene, problem, "too many faults", null);
-    }
-    if (loss === null) {
-      const problem =
-        dropped === undefined
-          ? "Your schedule replaces no entry that a node has applied."
-          : `"${dropped}" was replaced, but no node had applied it yet.`;
-      return failureOfScene(scene, problem, "with the broken rule", null);
-    }
-    const correctRun = runSchedule(learner, correct);
-    return failureOfScene(correctRun.scene, correctRun.problem, "with the correct rules", null);
-  },
 };
+
+function judgeSchedule(learner: Learner): Finding | null {
+  const { scene, faults, dropped, problem: loss } = runSchedule(learner, broken);
+  const failed = (problem: string | null, found: string, shown = scene) => {
+    const finding = findingOfScene(shown, problem);
+    return finding && { ...finding, found };
+  };
+  if (scene.isStopped) return failed(loss, "with the broken rule");
+  if (faults > faultsMax)
+    return failed(`The schedule has ${count(faults, "fault")}. ${faultsMax} are enough.`, "too many faults");
+  if (loss === null) {
+    const problem =
+      dropped === undefined
+        ? "Your schedule replaces no entry that a node has applied."
+        : `"${dropped}" was replaced, but no node had applied it yet.`;
+    return failed(problem, "with the broken rule");
+  }
+  const correctRun = runSchedule(learner, correct);
+  return failed(correctRun.problem, "with the correct rules", correctRun.scene);
+}
 
 /** Runs the learner's schedule, then heals all cables and delivers all messages. `dropped` is a value lost before it was applied. */
 function runSchedule(learner: Learner, tested: Rules) {

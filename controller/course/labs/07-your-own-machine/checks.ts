@@ -1,11 +1,12 @@
 /** Checks for a state machine: boards that apply the same commands must end in the same state, even via a snapshot. */
 
-import { count, grouped, ordinal, shortened } from "../../../base/words.ts";
+import { count, grouped, shortened } from "../../../base/words.ts";
 import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
-import type { Check, Failure, Sentence } from "../../check.ts";
+import type { Check, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { problemOfRun } from "../../scenes/caller.ts";
-import { findingOf, type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
+import { caseCheck, type Finding, findingOf } from "../../scenes/cases.ts";
+import { type LongCase, sizesUpTo, withLongCases } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
 import {
   accountsOf,
@@ -16,6 +17,7 @@ import {
   deedOf,
   differs,
   nameOf,
+  type Payment,
   payments,
   paymentsOf,
   type Snapshot,
@@ -28,6 +30,7 @@ import { bankPlay, bankRules } from "./bank-rules.ts";
 
 const paymentsMax = 4;
 const answerLengthMax = 200;
+const restoring = "n1 takes a snapshot, and n2 starts with it.";
 
 const longName = "Ada".repeat(100);
 /** No account is named "constructor": a bank may keep its balances in a plain object. */
@@ -44,23 +47,17 @@ const variations: readonly Variation[] = [
 /** Creates the check of a bank whose second board gets its state as `start` specifies. */
 export function machineCheck(start: Start): Check {
   const small: Check = {
-    search(learner) {
-      const cases = casesOf(start);
-      for (const [place, each] of cases.entries()) {
-        const found = `${count(each.places.length, "payment")}, found in the ${ordinal(place + 1)} run`;
-        const failure = failureOf(learner, start, each, found);
-        if (failure !== null) return { summary: found, failure };
-      }
-      return {
-        summary: `holds in all ${count(cases.length, "run")} with up to ${paymentsMax} payments`,
-        failure: null,
-      };
-    },
+    ...caseCheck({
+      noun: "run",
+      list: () => casesOf(start),
+      run: (learner, each) => runCase(learner, start, each),
+      found: (nth, { places }) => `${count(places.length, "payment")}, found in the ${nth} run`,
+      summary: (counted) => `holds in all ${counted} with up to ${paymentsMax} payments`,
+    }),
     playing: {
       usual: bankPlay(start, { places: [0, 2, 3], before: start === "empty" ? 0 : 2 }),
       rulesOf: (learner, { given }) => bankRules(learner, start, given as Variation),
     },
-    repeat: (learner, again) => failureOf(learner, start, again as BankCase, "the same case as before"),
   };
   const further = start === "empty" ? [similarAccounts, manyPayments] : [inexactAmounts(start)];
   return withLongCases(small, [manyAccounts(start), ...further]);
@@ -96,14 +93,11 @@ function depositsInTurn(
   return {
     sizes: [deposits],
     run(learner) {
-      const [bank, board] = [new Bank(), new Board("n1", learner)];
-      for (let index = 1; index <= deposits; index += 1) {
-        const deposit = { account: accounts[(index - 1) % accounts.length] ?? "", amount: 10 };
-        board.apply(deposit, index);
-        const problem = bank.problemOf(deposit, board);
-        if (problem !== null) return findingOf(problem, [sentenceOf(count(index, "time"))]);
-      }
-      return null;
+      const paid = Array.from({ length: deposits }, (_, at) => ({
+        account: accounts[at % accounts.length] ?? "",
+        amount: 10,
+      }));
+      return runLong(learner, "empty", paid, deposits, new Bank(), (applied) => [sentenceOf(count(applied, "time"))]);
     },
   };
 }
@@ -111,25 +105,16 @@ function depositsInTurn(
 /** Floats round such sums, and a bank may round in any way. So n2 only has to answer as n1 does when the account is emptied. */
 function inexactAmounts(start: Start): LongCase {
   const cents = [1, 10, 20, 30, 70, 1_999];
-  const pairs = cents.flatMap((one) => [...cents, ...cents.map((each) => -each)].map((other) => [one, other] as const));
+  const all = cents.flatMap((one) =>
+    [...cents, ...cents.map((each) => -each)].map((other) => [one, other, -one - other]),
+  );
+  const lists = all.filter(([, , rest = 0]) => rest < 0);
   return {
-    sizes: [pairs.length],
-    run(learner) {
-      for (const [one, other] of pairs.filter(([one, other]) => one + other > 0)) {
-        const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
-        const paid = [one, other].map((amount) => ({ account: "Ada", amount: amount / 100 }));
-        for (const [place, payment] of paid.entries()) first.apply(payment, place + 1);
-        second.restore(snapshotOf(first, start));
-        const rest = { account: "Ada", amount: -(one + other) / 100 };
-        const [answer, otherAnswer] = [first, second].map((board) => textOf(board.apply(rest, 3)));
-        if (answer === otherAnswer) continue;
-        return findingOf(differs, [
-          ...paid.map((payment) => `${deedOf(payment)}.`),
-          "n1 takes a snapshot, and n2 starts with it.",
-          `${deedOf(rest)}. n1 answers: ${answer}. n2 answers: ${otherAnswer}.`,
-        ]);
-      }
-      return null;
+    sizes: [...lists.keys()],
+    run(learner, place) {
+      const paid = (lists[place] ?? []).map((amount) => ({ account: "Ada", amount: amount / 100 }));
+      const story = [...paid.slice(0, 2).map((payment) => `${deedOf(payment)}.`), restoring];
+      return runLong(learner, start, paid, 2, null, () => story);
     },
   };
 }
@@ -139,46 +124,54 @@ function manyAccounts(start: Start): LongCase {
   return {
     sizes: sizesUpTo(1_100),
     run(learner, size) {
-      const deposits = Array.from({ length: 2 * size }, (_, place) => ({
-        account: `guest${(place % size) + 1}`,
-        amount: 10,
-      }));
-      const story = [
+      const paid = Array.from({ length: 2 * size }, (_, at) => ({ account: `guest${(at % size) + 1}`, amount: 10 }));
+      return runLong(learner, start, paid, start === "empty" ? 0 : size, new Bank(), () => [
         `${count(size, "person", "people")} deposit 10 each, in accounts of their own.`,
-        ...(start === "empty" ? [] : ["n1 takes a snapshot, and n2 starts with it."]),
+        ...(start === "empty" ? [] : [restoring]),
         "They all deposit 10 again.",
-      ];
-      const bank = new Bank();
-      const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
-      const before = start === "empty" ? 0 : size;
-      const answers: string[] = [];
-      let snapshot: Snapshot = () => [];
-      for (const [place, deposit] of deposits.entries()) {
-        if (place === size && start !== "empty") snapshot = snapshotOf(first, start);
-        answers.push(textOf(first.apply(deposit, place + 1)));
-        const problem = bank.problemOf(deposit, first);
-        if (problem !== null) return findingOf(problem, story);
-      }
-      second.restore(snapshot);
-      for (const [place, deposit] of [...deposits.entries()].slice(before)) {
-        const answer = textOf(second.apply(deposit, place + 1));
-        if (answer === answers[place]) continue;
-        return findingOf(differs, [
-          ...story,
-          `For a payment to ${deposit.account}, n1 answers: ${answers[place]}. n2 answers: ${answer}.`,
-        ]);
-      }
-      return null;
+      ]);
     },
   };
 }
 
+/**
+ * n1 applies all payments, and must answer as `bank` does. n2 must answer those from the index `before` on as n1 did.
+ *
+ * @param storyOf summarises the run up to this number of payments
+ */
+function runLong(
+  learner: Learner,
+  start: Start,
+  paid: readonly Payment[],
+  before: number,
+  bank: Bank | null,
+  storyOf: (applied: number) => readonly string[],
+): Finding | null {
+  const [first, second] = [new Board("n1", learner), new Board("n2", learner)];
+  const answers: string[] = [];
+  let snapshot: Snapshot = () => [];
+  for (const [place, payment] of paid.entries()) {
+    if (place === before && start !== "empty") snapshot = snapshotOf(first, start);
+    answers.push(textOf(first.apply(payment, place + 1)));
+    const problem = bank?.problemOf(payment, first) ?? null;
+    if (problem !== null) return findingOf(problem, storyOf(place + 1));
+  }
+  second.restore(snapshot);
+  for (const [place, payment] of [...paid.entries()].slice(before)) {
+    const answer = textOf(second.apply(payment, place + 1));
+    if (answer === answers[place]) continue;
+    const last = `${deedOf(payment)}. n1 answers: ${answers[place]}. n2 answers: ${answer}.`;
+    return findingOf(differs, [...storyOf(paid.length), last]);
+  }
+  return null;
+}
+
 /** Two boards apply the same payments. */
-function failureOf(learner: Learner, start: Start, again: BankCase, found: string): Failure | null {
+function runCase(learner: Learner, start: Start, given: BankCase): Finding | null {
   beat();
   learner.journal.clear();
-  const { places, before, distance, hasMoreSnapshots, restartsLate } = again;
-  const [accounts, paid] = [accountsOf(again), paymentsOf(again, places)];
+  const { places, before, distance, hasMoreSnapshots, restartsLate } = given;
+  const [accounts, paid] = [accountsOf(given), paymentsOf(given, places)];
   const ids = ["n1", "n2"];
   const events: FigureEvent[] = [];
   const story: Sentence[] = [];
@@ -192,7 +185,7 @@ function failureOf(learner: Learner, start: Start, again: BankCase, found: strin
   function apply(board: Board, place: number): string {
     const payment = paid[place];
     if (payment === undefined) throw new RangeError(`There is no payment ${place}.`);
-    const { index, timeMs } = contextAt(again, place);
+    const { index, timeMs } = contextAt(given, place);
     const answer = textOf(board.apply(payment, index, timeMs));
     const shown = shortened(answer, answerLengthMax);
     events.push({ node: board.id, mark: "●", text: board.latest.ok ? shown : "refused" });
@@ -241,6 +234,6 @@ function failureOf(learner: Learner, start: Start, again: BankCase, found: strin
 
   const problem = problemOfRun({ story }, execute);
   if (problem === null) return null;
-  const play = learner.tracedLines && bankPlay(start, again);
-  return { problem, found, ...pictured({ kind: "events", nodes: ids, events }), story, play, again };
+  const play = learner.tracedLines && bankPlay(start, given);
+  return { problem, ...pictured({ kind: "events", nodes: ids, events }), story, play };
 }

@@ -1,12 +1,11 @@
 /** Checks for a leader's lease: how long it may answer reads on its own, given that clocks drift. */
 
-import type { Json } from "../../../../device/json.ts";
-import { createRandom } from "../../../../device/random.ts";
-import { count, grouped } from "../../../base/words.ts";
+import { grouped } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, firstFailure, plainStory } from "../../check.ts";
+import { type Check, plainStory } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { Caller, orStop, Stop } from "../../scenes/caller.ts";
+import { caseCheck, type Finding } from "../../scenes/cases.ts";
 import { numberReader } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
@@ -42,29 +41,22 @@ const readTime = numberReader("a time on the leader's clock, in ms");
 
 /** The check that a lease ends before another board can lead or, with `isLongest`, that it does not end too early. */
 export function leaseCheck(isLongest: boolean): Check {
-  const repeat = (learner: Learner, again: Json) => failureOf(learner, again as LeaseCase, isLongest);
-  return {
-    repeat,
-    usualCase: { timeoutMs: 300, drift: 0.05, answerMs: 100 } satisfies LeaseCase,
-    search(learner) {
-      const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
-      return failed ?? { summary: `holds in all ${count(cases.length, "case")}`, failure: null };
-    },
-    trySeed(learner, seed) {
-      const random = createRandom(seed);
-      return repeat(learner, {
-        timeoutMs: random.between(150, 2_000),
-        drift: random.between(0, 51) / 1_000,
-        answerMs: random.between(0, 150),
-      });
-    },
-  };
+  const check = caseCheck({
+    list: () => cases,
+    run: (learner, each) => runCase(learner, each, isLongest),
+    draw: ({ between }) => ({
+      timeoutMs: between(150, 2_000),
+      drift: between(0, 51) / 1_000,
+      answerMs: between(0, 150),
+    }),
+  });
+  return { ...check, usualCase: { timeoutMs: 300, drift: 0.05, answerMs: 100 } satisfies LeaseCase };
 }
 
-function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Failure | null {
+function runCase(learner: Learner, given: LeaseCase, isLongest: boolean): Finding | null {
   beat();
   learner.journal.clear();
-  const { timeoutMs, drift, answerMs, startedAt = 1_000 } = again;
+  const { timeoutMs, drift, answerMs, startedAt = 1_000 } = given;
   const percent = `${Math.round(drift * 1_000) / 10} %`;
   const clocks =
     drift === 0 ? "All clocks are right." : `n1's clock is ${percent} slow, the others' are ${percent} fast.`;
@@ -72,14 +64,13 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   const answered = `n1 has their answers after ${answerMs} ms.`;
   const recording = recordingOf(learner, ["n1", ...others]);
   if (recording !== undefined) recordQuestion(recording, clocks, asks);
-  const run = { found: "the same case as before", recording, again };
 
   const leaseUntil = new Caller(learner, "n1").exported("leaseUntil", readTime);
   const until = orStop(() => leaseUntil(startedAt, startedAt + answerMs * (1 - drift), timeoutMs, drift));
   if (until instanceof Stop) {
     const story = [...plainStory([clocks, asks, answered])];
     recording?.tell(answered, answers);
-    return { ...run, problem: until.end({ story, recording }), ...rowsOf(["n1", "asks"], ["n1", "stops"]), story };
+    return { recording, problem: until.end({ story, recording }), ...rowsOf(["n1", "asks"], ["n1", "stops"]), story };
   }
   const endMs = (until - startedAt) / (1 - drift);
   const nextLeaderMs = timeoutMs / (1 + drift);
@@ -98,7 +89,7 @@ function failureOf(learner: Learner, again: LeaseCase, isLongest: boolean): Fail
   else if (recording !== undefined) recordStaleRead(recording, outcome);
   if (!isWrong) return null;
   return {
-    ...run,
+    recording,
     problem: isLongest
       ? "The lease ends too early: n1 asks the others before it answers a read, although no other node can lead yet."
       : 'n1 still has its lease, and answers "old", although "new" has been written.',

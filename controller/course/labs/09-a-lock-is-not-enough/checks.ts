@@ -3,7 +3,7 @@
 import type { Handlers, Message, Node, Request } from "../../../../device/node/index.ts";
 import type { SmallCase, SmallRun, SurpriseKind } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
-import type { Check } from "../../check.ts";
+import type { Check, Problem } from "../../check.ts";
 import type { Deed, Narrator } from "../../narration/surprise-story.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { type LongCase, sizesUpTo } from "../../scenes/long-case.ts";
@@ -86,11 +86,12 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
     judge: (run) => judge(run, isSumChecked),
     byHand: { requestsAt, isTooEarly, judge: (run) => judge(run, isSumChecked) },
     narrator,
-    panelOf(world, id) {
-      const { label = "", isBalance = false } = world.peek(id, { type: "view" })?.["deed"] ?? {};
-      return lined(isBalance ? `balance ${label}` : label);
+    looks: {
+      panelOf(world, id) {
+        const { label = "", isBalance = false } = world.peek(id, { type: "view" })?.["deed"] ?? {};
+        return lined(isBalance ? `balance ${label}` : label);
+      },
     },
-    placeOfView: ({ now }) => now["place"] ?? null,
   });
 }
 
@@ -201,14 +202,8 @@ function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
         throw wrongResult("read", balance, "the balance, or `false` to refuse");
       }
       if (balance === false) note("refuses", `refuses ${src}'s read`);
-      const answer: Answer = {
-        type: "answer",
-        op: "read",
-        token,
-        balance: balance === false ? null : balance,
-        amount: 0,
-      };
-      node.send(src, answer);
+      const read = balance === false ? null : balance;
+      node.send(src, { type: "answer", op: "read", token, balance: read, amount: 0 } satisfies Answer);
     },
     write({ token, amount, balance }, { src }) {
       const isTaken = store.write(token, balance);
@@ -224,7 +219,7 @@ function startStore(learner: Learner, node: Node, isShown: boolean): Handlers {
 }
 
 /** Checks the store's answers in order, including those that were lost. */
-function judge({ log }: SmallRun, isSumChecked: boolean): string | null {
+function judge({ log }: SmallRun, isSumChecked: boolean): Problem | null {
   let balance = 0;
   let newestToken = 0;
   let lastWrite = { token: 0, client: "" };
@@ -234,12 +229,14 @@ function judge({ log }: SmallRun, isSumChecked: boolean): string | null {
     const { op, token, amount, balance: next } = body as Answer;
     newestToken = Math.max(newestToken, token);
     if (next === null) {
-      if (token === newestToken) return `The store refused ${client}'s ${op}, although ${client} has the lock.`;
-      continue;
+      if (token < newestToken) continue;
+      const promise = "the store never refuses the client that has the lock";
+      return { promise, problem: `The store refused ${client}'s ${op}, although ${client} has the lock.` };
     }
     if (op === "read") {
-      if (next !== balance) return `The store answered ${client} that the balance is ${next}, but it was ${balance}.`;
-      continue;
+      if (next === balance) continue;
+      const promise = "a read returns the balance that the store has accepted last";
+      return { promise, problem: `The store answered ${client} that the balance is ${next}, but it was ${balance}.` };
     }
     if (token < lastWrite.token) {
       return `The store accepted ${client}'s write, although ${lastWrite.client} has the lock now, and has already written.`;
@@ -253,12 +250,7 @@ function judge({ log }: SmallRun, isSumChecked: boolean): string | null {
   return null;
 }
 
-const narrator: Narrator = {
-  view: (_before, { deed }) => deed ?? null,
-  answer: () => null,
-  topic: topicOf,
-  remark: () => "",
-};
+const narrator: Narrator = { view: (_before, { deed }) => deed ?? null, topic: topicOf };
 
 function topicOf({ src, body }: Message): string {
   if (body.type === "read") return `${src}'s read`;

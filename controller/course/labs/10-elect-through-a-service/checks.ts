@@ -13,8 +13,9 @@ import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
 import { printed } from "../../script/printed.ts";
-import type { Setup } from "../../search/scenario.ts";
+import type { RandomSetup } from "../../search/scenario.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
+import type { Looks } from "../../trace/world-recording.ts";
 import type { Entries } from "../../types.ts";
 import { type ServiceAnswer, serviceName, startService } from "./election-service.ts";
 
@@ -45,14 +46,7 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
       run.log.length > eventsMax ? "The candidates never stop sending requests while they wait." : judge(run),
     byHand: { requestsAt, judge },
     narrator,
-    panelOf(world, id) {
-      if (id === serviceName) return lined(...(world.peek(id, { type: "entries" })?.["names"] ?? []).map(excerptOf));
-      const label = world.peek(id, { type: "view" })?.["deed"]?.label;
-      if (label === "dies") return { look: "off", ...lined() };
-      return label === "leads" ? { look: "strong", ...lined("leads") } : lined("waits");
-    },
-    looks: { inOwnWords },
-    placeOfView: ({ now }) => now["place"] ?? null,
+    looks,
   });
 }
 
@@ -89,7 +83,7 @@ function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
   };
 }
 
-function setupOf(candidates: number): Setup {
+function setupOf(candidates: number): RandomSetup {
   return { ids: [...boardsOf(candidates), serviceName], stepsMax: 7 * candidates, requestsMax: candidates };
 }
 
@@ -197,13 +191,21 @@ function startCandidate(learner: Learner, node: Node, isShown: boolean): Handler
   };
 }
 
-/** Names each answer of the service after its content, and leaves out the number that connects it to its request. */
-function inOwnWords({ call: _call, msg_id: _id, in_reply_to: _to, ...body }: Body): Body {
-  if (body.type === "end") return { type: "session ends" };
-  if (body.type !== "answer") return body;
-  const created = body["isNew"] === true ? "created" : "exists";
-  return { ...body, type: "names" in body ? "entries" : "isNew" in body ? created : "entry is gone" };
-}
+const looks: Looks = {
+  panelOf(world, id) {
+    if (id === serviceName) return lined(...(world.peek(id, { type: "entries" })?.["names"] ?? []).map(excerptOf));
+    const label = world.peek(id, { type: "view" })?.["deed"]?.label;
+    if (label === "dies") return { look: "off", ...lined() };
+    return label === "leads" ? { look: "strong", ...lined("leads") } : lined("waits");
+  },
+  // Names each answer of the service after its content, and leaves out the number that connects it to its request.
+  inOwnWords({ call: _call, msg_id: _id, in_reply_to: _to, ...body }) {
+    if (body.type === "end") return { type: "session ends" };
+    if (body.type !== "answer") return body;
+    const created = body["isNew"] === true ? "created" : "exists";
+    return { ...body, type: "names" in body ? "entries" : "isNew" in body ? created : "entry is gone" };
+  },
+};
 
 function needFunction(name: string, then: unknown): void {
   if (typeof then === "function") return;
@@ -217,7 +219,5 @@ function needName(name: string, given: unknown): void {
 
 const narrator: Narrator = {
   view: (_before, { deed }) => deed ?? null,
-  answer: () => null,
   topic: ({ body }: Message) => `the request "${body.type}"`,
-  remark: () => "",
 };

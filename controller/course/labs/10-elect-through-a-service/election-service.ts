@@ -1,6 +1,5 @@
-/** The coordination service of lab 10: the tree that the boards store in their log, with a message interface. */
+/** The coordination service of lab 10: one folder of entries, which behave as in ZooKeeper. */
 
-import { type NodeChange, type Step, type StepResult, Tree } from "../../../../device/machine/tree/index.ts";
 import type { Body, Handlers, Node } from "../../../../device/node/index.ts";
 
 /** The node that runs the service. */
@@ -18,38 +17,18 @@ export type ServiceAnswer = {
   readonly cause?: string;
 };
 
-type Watch = { readonly path: string; readonly client: string; readonly call: number };
+type Watch = { readonly name: string; readonly client: string; readonly call: number };
 
-const folder = "/election";
-
-/** Any text is a name, also one that the tree would reject or take for a path. */
-const pathOf = (name: string) => `${folder}/_${encodeURIComponent(name)}`;
-const nameOf = (child: string) => decodeURIComponent(child.slice(1));
-
-/** Starts the service. A client's session begins with its first request, and ends with the message `end`. */
+/** Starts the service. A client's session ends with the message `end`. */
 export function startService(node: Node): Handlers {
-  const tree = new Tree();
-  const sessions = new Map<string, number>();
+  /** By entry: the client with whose session it ends; `null` unless it is ephemeral. */
+  const owners = new Map<string, string | null>();
   const ended = new Set<string>();
   let watches: readonly Watch[] = [];
-  let index = 0;
+  /** The number of entries ever created, so that no sequential name is used twice. */
+  let created = 0;
 
-  function apply(step: Step): { readonly result: StepResult; readonly changes: readonly NodeChange[] } {
-    index += 1;
-    tree.apply({ steps: [step] }, { index, timeMs: 0, client: serviceName });
-    return tree.latest.steps[0] ?? { result: {}, changes: [] };
-  }
-
-  function sessionOf(client: string): number {
-    const known = sessions.get(client);
-    if (known !== undefined) return known;
-    const { result } = apply({ op: "open", timeoutMs: 10_000, password: "", identities: [] });
-    const session = "session" in result ? result.session : 0;
-    sessions.set(client, session);
-    return session;
-  }
-
-  /** Requests of a client whose session has ended have no effect, as in ZooKeeper. */
+  /** Requests of a client whose session has ended have no effect. */
   function whileOpen(handle: (body: Body, client: string) => Omit<ServiceAnswer, "type" | "call"> | null) {
     return (body: Body, { src }: { readonly src: string }): void => {
       if (ended.has(src)) return;
@@ -58,35 +37,28 @@ export function startService(node: Node): Handlers {
     };
   }
 
-  apply({ op: "create", path: folder, data: null });
-  const entries = () => ({ names: [...tree.nodes.childrenOf(folder)].map(nameOf).sort() });
+  const entries = () => ({ names: [...owners.keys()].sort() });
   return {
-    create: whileOpen(({ name, ephemeral, sequential }, client) => {
-      const { result } = apply({
-        op: "create",
-        path: pathOf(name),
-        data: null,
-        session: sessionOf(client),
-        ...(ephemeral === true && { kind: "ephemeral" }),
-        ...(sequential === true && { sequential: true }),
-      });
-      const path = "path" in result ? result.path : undefined;
-      return { name: path === undefined ? name : nameOf(path.slice(folder.length + 1)), isNew: path !== undefined };
+    create: whileOpen(({ name: prefix, ephemeral, sequential }, client) => {
+      const name = sequential === true ? prefix + String(created).padStart(10, "0") : prefix;
+      if (owners.has(name)) return { name: prefix, isNew: false };
+      owners.set(name, ephemeral === true ? client : null);
+      created += 1;
+      return { name, isNew: true };
     }),
     list: whileOpen(entries),
     watch: whileOpen(({ name, call }, client) => {
-      const path = pathOf(name);
-      if (tree.nodes.get(path) === undefined) return {};
-      watches = [...watches, { path, client, call }];
+      if (!owners.has(name)) return {};
+      watches = [...watches, { name, client, call }];
       return null;
     }),
     end(_body, { src }) {
       ended.add(src);
-      watches = watches.filter(({ client }) => client !== src);
-      const { changes } = apply({ op: "close", session: sessionOf(src) });
-      const isOver = ({ path }: Watch) => changes.some((change) => change.path === path);
-      for (const { client, call } of watches.filter(isOver)) node.send(client, { type: "answer", call, cause: src });
-      watches = watches.filter((watch) => !isOver(watch));
+      for (const [name, owner] of owners) if (owner === src) owners.delete(name);
+      const others = watches.filter(({ client }) => client !== src);
+      for (const { name, client, call } of others)
+        if (!owners.has(name)) node.send(client, { type: "answer", call, cause: src });
+      watches = others.filter(({ name }) => owners.has(name));
     },
     leads() {},
     entries,

@@ -24,7 +24,7 @@ export function cacheRules(learner: Learner): Rules {
   const nodes = new Map<string, CacheNode>();
   /** The results of the rule in this turn. Only the first call with each is shown, since a turn has many. */
   const results = new Set<boolean>();
-  const startHost = hostOf((node) => {
+  const start = hostOf((node) => {
     const mayAnswer = new Caller(learner, node.id).exported("mayAnswer", readBoolean);
     const started = new CacheNode(node, terms, (write) => {
       const result = mayAnswer(write);
@@ -36,14 +36,8 @@ export function cacheRules(learner: Learner): Rules {
     return started.handlers;
   });
   return {
-    start(start) {
-      const host = startHost(start);
-      const turn: typeof host.turn = (input, done) => {
-        results.clear();
-        host.turn(input, done);
-      };
-      return { ...host, turn };
-    },
+    start,
+    onTurn: () => results.clear(),
     client: "shop",
     labelOf,
     panelOf(_world, id) {

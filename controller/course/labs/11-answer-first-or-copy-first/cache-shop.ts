@@ -5,15 +5,9 @@ import { encodeRequest, type Reply, ReplyParser, type Request } from "../../../.
 import { redisRules } from "../../../../device/gateway/redis/rules.ts";
 import { cacheDefaults } from "../../../../device/gateway/redis/settings.ts";
 import { CacheMachine } from "../../../../device/machine/cache/index.ts";
-import { defaultReplicaOptions, raftTimersOf } from "../../../../device/replica/options.ts";
-import { parseBench } from "../../../../hardware/bench.ts";
 import type { ServiceGateway } from "../../../../sim/cluster/board-ports.ts";
-import { defaultWorkload } from "../../../../sim/cluster/workload.ts";
-import { World } from "../../../../sim/cluster/world.ts";
-import type { ServiceWorld } from "../../../../sim/services/service.ts";
-import { tcp } from "../../../../sim/services/tcp.ts";
-import { beat } from "../../judge/pulse.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
+import { ServiceBoards } from "../../scenes/service-boards.ts";
 import type { Write } from "../../types.ts";
 
 /** Whether the leader answers a write now. */
@@ -83,13 +77,13 @@ function sendLoad(shop: Shop, { visits, roundsBefore, roundsAfter }: ShopCase, s
   // The first board that gets a request stands first in the election.
   shop.call("n1", ["DBSIZE"]);
   for (let round = 0; round < roundsBefore + roundsAfter; round += 1) {
-    if (round === roundsBefore) shop.cut("n1");
+    if (round === roundsBefore) shop.boards.world.network.cutCable("n1", "both");
     const isBeforeCut = round < roundsBefore;
     if (hasOrder(round)) sent.push(shop.increment("orders", isBeforeCut));
-    shop.pass(headStartUs);
+    shop.boards.pass(headStartUs);
     for (let each = 0; each < visits; each += 1) sent.push(shop.increment("visits", isBeforeCut));
     // The pause lets all writes get their answers before the cut.
-    shop.pass(round === roundsBefore - 1 ? 5 * roundUs : roundUs - headStartUs);
+    shop.boards.pass(round === roundsBefore - 1 ? 5 * roundUs : roundUs - headStartUs);
   }
   const [keptVisits, keptOrders] = [shop.call("n2", ["MGET", "visits", "orders"])].flat();
   const kept = { visits: Number(keptVisits), orders: Number(keptOrders) };
@@ -104,34 +98,22 @@ class Shop {
   leader = "";
   /** The number of writes that leaders have applied. */
   applied = 0;
-  readonly #world: World;
-  #connect: ServiceWorld["connect"] | undefined;
+  readonly boards: ServiceBoards;
   /** The connections to n1 without an open request. As in a client's pool, a request that finds none opens another. */
   readonly #idle: Connection[] = [];
 
   constructor(createRule: (board: string) => Rule, seed: number) {
-    const bench = parseBench("boards: [n1, n2, n3]", "bench.yaml");
-    const start = ({ connect }: Pick<ServiceWorld, "connect">) => {
-      this.#connect = connect;
-      return [{ createMachine: () => new CacheMachine(), gateway: this.#gatewayWith(createRule) }];
-    };
-    this.#world = new World({
-      bench,
-      seed,
-      replica: { ...defaultReplicaOptions, raft: { ...defaultReplicaOptions.raft, ...raftTimersOf(bench.timing) } },
-      workload: { ...defaultWorkload, clients: 0 },
-      services: [{ name: "cache", tcp, rules: null, start }],
-    });
-    this.#world.powerOn();
+    const part = { createMachine: () => new CacheMachine(), gateway: this.#gatewayWith(createRule) };
+    this.boards = new ServiceBoards("cache", 3, seed, [part]);
   }
 
   increment(key: Write["key"], isBeforeCut: boolean): Sent {
     const sent: Sent = { key, isBeforeCut, waitUs: Number.POSITIVE_INFINITY, value: 0 };
-    const sentUs = this.#world.nowUs;
+    const sentUs = this.boards.world.nowUs;
     const connection = this.#idle.pop() ?? this.#open("n1");
     connection(["INCR", key], (reply) => {
       if (typeof reply !== "number") return;
-      sent.waitUs = this.#world.nowUs - sentUs;
+      sent.waitUs = this.boards.world.nowUs - sentUs;
       sent.value = reply;
       this.#idle.push(connection);
     });
@@ -140,32 +122,21 @@ class Shop {
 
   /** Sends a request to a board until the cache's leader answers it. */
   call(board: string, request: Request): Reply {
-    for (const endUs = this.#world.nowUs + patienceUs; this.#world.nowUs < endUs; ) {
+    for (const endUs = this.boards.world.nowUs + patienceUs; this.boards.world.nowUs < endUs; ) {
       const replies: (Reply | undefined)[] = [];
       this.#open(board)(request, (reply) => replies.push(reply));
-      while (replies.length === 0 && this.#world.nowUs < endUs) this.pass(roundUs);
+      while (replies.length === 0 && this.boards.world.nowUs < endUs) this.boards.pass(roundUs);
       const [reply] = replies;
       if (typeof reply === "number" || Array.isArray(reply)) return reply;
     }
     throw new Error(`The cache does not answer ${request[0]} at ${board}.`);
   }
 
-  cut(cable: string): void {
-    this.#world.network.cutCable(cable, "both");
-  }
-
-  pass(us: number): void {
-    beat();
-    this.#world.runFor(us);
-    const { violation } = this.#world;
-    if (violation !== null) throw new Error(`"${violation.invariant}" does not hold: ${violation.detail}`);
-  }
-
   /** The reply is `undefined` if the board closes the connection. */
   #open(board: string): Connection {
     const parser = new ReplyParser();
     let receive: Parameters<Connection>[1] = () => undefined;
-    const stream = this.#connect?.(board, board, {
+    const stream = this.boards.connect?.(board, board, {
       received(bytes) {
         for (const reply of parser.add(bytes)) receive(reply);
       },

@@ -1,11 +1,10 @@
 /** Checks for the rule by which the cache's leader answers: what a cut loses, and how long clients wait. */
 
-import type { Json } from "../../../../device/json.ts";
-import { createRandom } from "../../../../device/random.ts";
 import { count, seconds } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, firstFailure, plainStory, usualSeeds } from "../../check.ts";
+import { type Check, plainStory, usualSeeds } from "../../check.ts";
 import { Caller } from "../../scenes/caller.ts";
+import { caseCheck, type Finding } from "../../scenes/cases.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import { playgroundOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
@@ -57,39 +56,37 @@ const judges = {
 
 /** The check of one promise. */
 export function cacheCheck(promise: keyof typeof judges): Check {
-  const repeat = (learner: Learner, again: Json): Failure | null => {
-    const shopCase = again as ShopCase;
-    const run = runOf(learner, shopCase);
-    if ("stop" in run) return failureOfStop(learner, shopCase, run);
-    const problem = judges[promise](run);
-    if (problem === null) return null;
-    const story = plainStory(storyOf(shopCase, run));
-    const isLoss = [tooManyLost, ordersLost].some((judge) => judge(run.lost, "n1") === problem);
-    // Late answers are judged before the cut. The picture of slow visits ends while they wait for their copy.
-    const play = cachePlay(isLoss ? shopCase : { ...shopCase, roundsAfter: 0 }, run);
-    const shown = promise === "quick-answers" ? branchOf(play, play.moves.length - 1) : play;
-    const recording = replay(learner, shown, isLoss ? problem : null);
-    return { problem, found: "the same case as before", ...tableOf(shopCase, run), story, recording, again };
-  };
+  const check = caseCheck({
+    list: () => cases,
+    run: (learner, each) => runCase(learner, each, promise),
+    draw({ between }, seed) {
+      return { seed, visits: between(1, visitsMax + 1), roundsBefore: between(2, 12), roundsAfter: between(1, 20) };
+    },
+    pictureOf(learner) {
+      const run = runOf(learner, usual);
+      return promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
+    },
+  });
   return {
-    repeat,
+    ...check,
     playing: { usual: cachePlay({ ...usual, roundsBefore: 1, roundsAfter: 0 }), rulesOf: cacheRules },
     runAgain: (learner, again) => runRule(learner, again as ShopCase),
-    search(learner) {
-      const failed = firstFailure(cases, "case", (each) => repeat(learner, each));
-      if (failed !== null) return failed;
-      const run = runOf(learner, usual);
-      const table = promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
-      return { summary: `holds in all ${count(cases.length, "case")}`, ...table, failure: null };
-    },
     // A case takes a tenth of a second.
     seeds: { ...usualSeeds, late: 10 },
-    trySeed(learner, seed) {
-      const random = createRandom(seed);
-      const visits = random.between(1, visitsMax + 1);
-      return repeat(learner, { seed, visits, roundsBefore: random.between(2, 12), roundsAfter: random.between(1, 20) });
-    },
   };
+}
+
+function runCase(learner: Learner, shopCase: ShopCase, promise: keyof typeof judges): Finding | null {
+  const run = runOf(learner, shopCase);
+  if ("stop" in run) return findingOfStop(learner, shopCase, run);
+  const problem = judges[promise](run);
+  if (problem === null) return null;
+  const isLoss = [tooManyLost, ordersLost].some((judge) => judge(run.lost, "n1") === problem);
+  // Late answers are judged before the cut. The picture of slow visits ends while they wait for their copy.
+  const play = cachePlay(isLoss ? shopCase : { ...shopCase, roundsAfter: 0 }, run);
+  const shown = promise === "quick-answers" ? branchOf(play, play.moves.length - 1) : play;
+  const recording = replay(learner, shown, isLoss ? problem : null);
+  return { problem, ...tableOf(shopCase, run), story: plainStory(storyOf(shopCase, run)), recording };
 }
 
 /** The latest runs of each learner's code, by their case: all promises are judged on the same runs. */
@@ -109,13 +106,12 @@ function runRule(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {
   return runShop((board) => new Caller(learner, board).exported("mayAnswer", readBoolean), shopCase);
 }
 
-function failureOfStop(learner: Learner, again: ShopCase, { sent, stop }: StoppedRun): Failure {
+function findingOfStop(learner: Learner, shopCase: ShopCase, { sent, stop }: StoppedRun): Finding {
   const isCut = sent.some(({ isBeforeCut }) => !isBeforeCut);
   const progress = `${isCut ? "n1's cable is cut. " : ""}The shop has sent ${count(sent.length, "write")} so far.`;
-  const story = [...plainStory([loadText(again.visits), progress])];
+  const story = [...plainStory([loadText(shopCase.visits), progress])];
   const problem = stop.end({ story });
-  const recording = replay(learner, cachePlay(again), problem);
-  return { problem, found: "the same case as before", picture: [], story, recording, again };
+  return { problem, story, recording: replay(learner, cachePlay(shopCase), problem) };
 }
 
 function loadText(visits: number): string {

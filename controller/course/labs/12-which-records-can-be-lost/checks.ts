@@ -1,8 +1,9 @@
 /** Checks a table of `acks` and `min.insync.replicas`: each cell is safe, or has a fault that loses a record. */
 
 import { type Pictured, pictured, picturedLogs } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, plainStory } from "../../check.ts";
+import { type Check, plainStory } from "../../check.ts";
 import { Caller, orStop, Stop } from "../../scenes/caller.ts";
+import { caseCheck, type Finding } from "../../scenes/cases.ts";
 import { valueText } from "../../scenes/results.ts";
 import { recordingOf } from "../../scenes/tracing.ts";
 import { type Learner, LearnerMistake } from "../../script/learner.ts";
@@ -11,10 +12,10 @@ import type { Trace } from "../../trace/trace.ts";
 import type { LogBench } from "../../types.ts";
 import {
   type Cell,
+  type Fault,
   type FaultStep,
   type PlayedFault,
   playFault,
-  playUnfinished,
   quoted,
   replicas,
 } from "./event-log-bench.ts";
@@ -24,7 +25,7 @@ const minIsrs = [1, 2, 3];
 const stepsMax = 12;
 
 /** Tests a cell that is marked as safe. It loses a record in every cell in which any fault does. */
-const worstFault: readonly FaultStep[] = [
+const worstSteps: readonly FaultStep[] = [
   { kind: "send", subject: "A" },
   { kind: "cut", subject: "n2" },
   { kind: "wait" },
@@ -34,63 +35,43 @@ const worstFault: readonly FaultStep[] = [
   { kind: "send", subject: "C" },
   { kind: "destroy", subject: "n1" },
 ];
-
-/** The calls of a learner's fault, their lines, and the stop if its code has failed after them. */
-type Fault = {
-  readonly steps: readonly FaultStep[];
-  readonly places: readonly (string | null)[];
-  readonly stop: Stop | null;
-};
+const worstFault: Fault = { steps: worstSteps, places: [], stop: null };
 
 /** The check that a row of the table agrees with its three runs. */
 export function rowCheck(acks: Cell["acks"]): Check {
-  const check = cellsCheck([acks], "the row agrees with its 3 runs", (cell, fault) => {
+  return cellsCheck([acks], "the row agrees with its 3 runs", (cell, fault) => {
     const run = runOf(cell, fault);
-    if (fault === null) return run.lost.length === 0 ? null : unsafeFailure(cell, run);
-    return run.lost.length > 0 ? null : failureOf(cell, fault, whyNotLost(run));
+    if (fault !== null) return run.lost.length > 0 ? null : whyNotLost(run);
+    return run.lost.length === 0 ? null : 'This cell is not safe. Replace "safe" by a fault that loses a record.';
   });
-  if (acks !== "all") return check;
-  return {
-    ...check,
-    search(learner) {
-      const outcome = check.search(learner);
-      return outcome.failure === null ? { ...outcome, ...tableOf(learner) } : outcome;
-    },
-  };
 }
 
 /** The check that the faults destroy no board where cables are enough. */
-export const cablesCheck: Check = cellsCheck([0, 1], "6 faults cut only cables", (cell, fault) => {
-  if (fault === null || !fault.steps.some(({ kind }) => kind === "destroy")) return null;
-  return failureOf(cell, fault, "The fault destroys a node. With these settings, a cable is enough.");
+export const cablesCheck: Check = cellsCheck([0, 1], "6 faults cut only cables", (_cell, fault) => {
+  const destroys = fault?.steps.some(({ kind }) => kind === "destroy");
+  return destroys ? "The fault destroys a node. With these settings, a cable is enough." : null;
 });
 
 function cellsCheck(
   rows: readonly Cell["acks"][],
   summary: string,
-  judge: (cell: Cell, fault: Fault | null) => Failure | null,
+  judge: (cell: Cell, fault: Fault | null) => string | null,
 ): Check {
-  const repeat = (learner: Learner): Failure | null => {
-    for (const cell of rows.flatMap(cellsOf)) {
+  const check = caseCheck({
+    noun: "cell",
+    list: () => rows.flatMap(cellsOf),
+    run(learner, cell) {
       const recording = recordingOf(learner, replicas);
       const fault = faultOf(learner, cell);
-      if (fault?.stop) return failureOfStop(recording, cell, fault, fault.stop);
-      const failure = judge(cell, fault);
-      if (failure === null) continue;
-      if (recording !== undefined && fault !== null) playFault(cell, fault.steps, { recording, places: fault.places });
-      else if (recording !== undefined) recordOutcome(recording, runOf(cell, null), failure);
-      return { ...failure, recording };
-    }
-    return null;
-  };
-  return {
-    repeat,
-    tracePassed,
-    search(learner) {
-      const failure = repeat(learner);
-      return { summary: failure?.found ?? summary, failure };
+      const problem = fault?.stop?.message ?? judge(cell, fault);
+      if (problem === null) return null;
+      const shown = fault === null ? showOwnFault(cell, recording) : showFault(cell, fault, recording);
+      return { problem, found: `acks=${cell.acks}, min.insync.replicas=${cell.minIsr}`, ...shown, recording };
     },
-  };
+    summary: () => summary,
+    pictureOf: (learner) => (rows.includes("all") ? tableOf(learner) : {}),
+  });
+  return { ...check, tracePassed };
 }
 
 /** Shows the learner's fault for one cell that can lose records. */
@@ -99,7 +80,7 @@ function tracePassed(learner: Learner): Trace | undefined {
   const recording = recordingOf(learner, replicas);
   const fault = faultOf(learner, cell);
   if (recording === undefined || fault === null || fault.stop !== null) return undefined;
-  playFault(cell, fault.steps, { recording, places: fault.places });
+  playFault(cell, fault, recording);
   return recording.end("The run for acks=1 and minIsr1 ends here.");
 }
 
@@ -175,9 +156,9 @@ const latestRuns = new Map<string, PlayedFault>();
 const latestRunsMax = 100;
 
 function runOf(cell: Cell, fault: Fault | null): PlayedFault {
-  const steps = fault?.steps ?? worstFault;
-  const key = JSON.stringify([cell, steps]);
-  const run = latestRuns.get(key) ?? playFault(cell, steps);
+  const played = fault ?? worstFault;
+  const key = JSON.stringify([cell, played.steps, played.stop === null]);
+  const run = latestRuns.get(key) ?? playFault(cell, played);
   if (latestRuns.size >= latestRunsMax) latestRuns.clear();
   latestRuns.set(key, run);
   return run;
@@ -188,40 +169,23 @@ function whyNotLost({ done }: PlayedFault): string {
   return `Nothing is lost: ${reason}. Change the fault or, if no fault can lose a record here, write "safe".`;
 }
 
-function failureOf(cell: Cell, fault: Fault, problem: string, { story, logs } = runOf(cell, fault)): Failure {
-  const sentences = story.map(({ text, step }) => ({ text, place: fault.places[step ?? -1] ?? null }));
-  return { problem, found: nameOf(cell), ...picturedLogs(logs), story: sentences, again: null };
+function showFault(cell: Cell, fault: Fault, recording: Recording | undefined): Omit<Finding, "problem"> {
+  const run = recording === undefined ? runOf(cell, fault) : playFault(cell, fault, recording);
+  const story = run.story.map(({ text, step }) => ({ text, place: fault.places[step ?? -1] ?? null }));
+  fault.stop?.end({ story, recording });
+  return { ...picturedLogs(run.logs), story };
 }
 
-function failureOfStop(recording: Recording | undefined, cell: Cell, fault: Fault, stop: Stop): Failure {
-  const run = playUnfinished(cell, fault.steps, recording && { recording, places: fault.places });
-  const failure = failureOf(cell, fault, stop.message, run);
-  const story = [...failure.story];
-  stop.end({ story, recording });
-  return { ...failure, story, recording };
-}
-
-/** Omits the steps of the run, which would give the answer away. */
-function unsafeFailure(cell: Cell, { lost }: PlayedFault): Failure {
-  const story = plainStory([
-    "The lab tries a fault of its own, with the same steps that you may use.",
-    `The producer counts ${quoted(lost.slice(-1))} as written, but in the end no node has it.`,
-  ]);
-  const problem = 'This cell is not safe. Replace "safe" by a fault that loses a record.';
-  return { problem, found: nameOf(cell), picture: [], story, again: null };
-}
-
-/** Shows only how the lab's own fault ends. */
-function recordOutcome(recording: Recording, { lost }: PlayedFault, { story: [before, after] }: Failure): void {
-  const record = quoted(lost.slice(-1));
-  recording.tell(before?.text ?? "", [{ from: "producer", to: "n1", label: record }]);
-  recording.set("producer", lined("written:", record));
-  for (const name of replicas) recording.set(name, lined(`lacks ${record}`));
-  recording.tell(after?.text ?? "");
-}
-
-function nameOf({ acks, minIsr }: Cell): string {
-  return `acks=${acks}, min.insync.replicas=${minIsr}`;
+/** Shows only how the lab's own fault ends, since its steps would give the answer away. */
+function showOwnFault(cell: Cell, recording: Recording | undefined): Omit<Finding, "problem"> {
+  const record = quoted(runOf(cell, null).lost.slice(-1));
+  const before = "The lab tries a fault of its own, with the same steps that you may use.";
+  const after = `The producer counts ${record} as written, but in the end no node has it.`;
+  recording?.tell(before, [{ from: "producer", to: "n1", label: record }]);
+  recording?.set("producer", lined("written:", record));
+  for (const name of replicas) recording?.set(name, lined(`lacks ${record}`));
+  recording?.tell(after);
+  return { story: plainStory([before, after]) };
 }
 
 /** The results of the nine runs. */
@@ -229,7 +193,7 @@ function tableOf(learner: Learner): Pictured {
   const resultOf = (cell: Cell): string => {
     const fault = faultOf(learner, cell);
     const { lost, done } = runOf(cell, fault);
-    const sent = (fault?.steps ?? worstFault).filter(({ kind }) => kind === "send").length;
+    const sent = (fault ?? worstFault).steps.filter(({ kind }) => kind === "send").length;
     return lost.length > 0 ? "lost" : `${done.length} kept, ${sent - done.length} refused`;
   };
   const rows = ([0, 1, "all"] as const).map((acks) => [`acks=${acks}`, ...cellsOf(acks).map(resultOf)]);

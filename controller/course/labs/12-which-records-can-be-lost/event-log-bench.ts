@@ -15,16 +15,13 @@ import { GroupsMachine } from "../../../../device/machine/groups/index.ts";
 import { TopicsMachine } from "../../../../device/machine/topics/index.ts";
 import { writeBatch } from "../../../../device/partitions/batch/index.ts";
 import type { Log } from "../../../../device/partitions/log/index.ts";
-import { defaultReplicaOptions, raftTimersOf } from "../../../../device/replica/options.ts";
 import { encodeUtf8 } from "../../../../device/utf8.ts";
-import { parseBench } from "../../../../hardware/bench.ts";
-import { defaultWorkload } from "../../../../sim/cluster/workload.ts";
-import { World } from "../../../../sim/cluster/world.ts";
-import type { ServicePart, ServiceWorld } from "../../../../sim/services/service.ts";
-import { tcp } from "../../../../sim/services/tcp.ts";
+import type { World } from "../../../../sim/cluster/world.ts";
+import type { ServicePart } from "../../../../sim/services/service.ts";
 import { listed } from "../../../base/words.ts";
 import type { LogRow } from "../../../experiment/report/figure.ts";
-import { beat } from "../../judge/pulse.ts";
+import type { Stop } from "../../scenes/caller.ts";
+import { ServiceBoards } from "../../scenes/service-boards.ts";
 import { lined, type Recording, sidesWithout } from "../../trace/recording.ts";
 import type { TracedMessage } from "../../trace/trace.ts";
 
@@ -35,6 +32,13 @@ export type Cell = { readonly acks: 0 | 1 | "all"; readonly minIsr: number };
 export type FaultStep =
   | { readonly kind: "send" | "cut" | "destroy"; readonly subject: string }
   | { readonly kind: "wait" | "heal" };
+
+/** The calls of a learner's fault, their lines, and the stop if its code has failed after them. */
+export type Fault = {
+  readonly steps: readonly FaultStep[];
+  readonly places: readonly (string | null)[];
+  readonly stop: Stop | null;
+};
 
 /** What a run shows. A record is `done` once it is acknowledged or, with `acks=0`, sent. */
 export type PlayedFault = {
@@ -59,23 +63,12 @@ const waitUs = 2_000_000;
 /** A recording of the run, and the learner's line of each step. */
 type Traced = { readonly recording: Recording; readonly places: readonly (string | null)[] };
 
-/** Plays the steps, then heals all cables and lets the replicas catch up. */
-export function playFault(cell: Cell, steps: readonly FaultStep[], traced?: Traced): PlayedFault {
-  const bench = benchAfter(cell, steps, traced);
-  bench.finish();
-  return bench.result();
-}
-
-/** Plays only the steps, for a fault whose code has failed after them. */
-export function playUnfinished(cell: Cell, steps: readonly FaultStep[], traced?: Traced): PlayedFault {
-  return benchAfter(cell, steps, traced).result();
-}
-
-function benchAfter(cell: Cell, steps: readonly FaultStep[], traced: Traced | undefined): LogBench {
-  beat();
-  const bench = new LogBench(cell, traced);
+/** Plays the steps. Unless the fault's code has failed after them, then heals all cables and lets the replicas catch up. */
+export function playFault(cell: Cell, { steps, places, stop }: Fault, recording?: Recording): PlayedFault {
+  const bench = new LogBench(cell, recording && { recording, places });
   for (const [index, step] of steps.entries()) bench.play(step, index);
-  return bench;
+  if (stop === null) bench.finish();
+  return bench.result();
 }
 
 /** Offset and leader epoch identify a record in any replica. */
@@ -85,7 +78,7 @@ class LogBench {
   readonly #cell: Cell;
   readonly #traced: Traced | undefined;
   readonly #world: World;
-  #connect: ServiceWorld["connect"] | undefined;
+  readonly #boards: ServiceBoards;
   readonly #gateways = new Map<string, KafkaGateway>();
   readonly #cut = new Set<string>();
   readonly #appended: Appended[] = [];
@@ -100,19 +93,9 @@ class LogBench {
   constructor(cell: Cell, traced: Traced | undefined) {
     this.#traced = traced;
     this.#cell = cell;
-    const bench = parseBench("boards: [n1, n2, n3, n4, n5]", "bench.yaml");
-    const start = ({ connect }: Pick<ServiceWorld, "connect">): readonly ServicePart[] => {
-      this.#connect = connect;
-      return [{ createMachine: () => new TopicsMachine() }, { createMachine: () => new GroupsMachine() }, this.#port()];
-    };
-    this.#world = new World({
-      bench,
-      seed: 1,
-      replica: { ...defaultReplicaOptions, raft: { ...defaultReplicaOptions.raft, ...raftTimersOf(bench.timing) } },
-      workload: { ...defaultWorkload, clients: 0 },
-      services: [{ name: "event-log", tcp, rules: null, start }],
-    });
-    this.#world.powerOn();
+    const machines = [{ createMachine: () => new TopicsMachine() }, { createMachine: () => new GroupsMachine() }];
+    this.#boards = new ServiceBoards("event-log", 5, 1, [...machines, this.#port()]);
+    this.#world = this.#boards.world;
     this.#createTopic();
     this.#pass(sliceUs);
   }
@@ -186,7 +169,7 @@ class LogBench {
         { from: leader, to: "producer", label: error === errors.none ? "ok" : "error" },
       ]);
     });
-    this.#world.runFor(sliceUs);
+    this.#boards.pass(sliceUs);
     if (log.endOffset > offset) {
       this.#appended.push({ value, offset, epoch });
       this.#held.set(leader, [...(this.#held.get(leader) ?? []), value]);
@@ -202,16 +185,13 @@ class LogBench {
 
   #pass(us: number): void {
     for (let passedUs = 0; passedUs < us; passedUs += sliceUs) {
-      this.#world.runFor(sliceUs);
+      this.#boards.pass(sliceUs);
       this.#report();
     }
   }
 
   /** Adds to the story what has changed since the last call. */
   #report(): void {
-    beat();
-    const { violation } = this.#world;
-    if (violation !== null) throw new Error(`"${violation.invariant}" does not hold: ${violation.detail}`);
     const { leader, isr } = this.#roles();
     for (const board of replicas.filter((each) => this.#gateways.has(each))) {
       const [before, now] = [this.#held.get(board) ?? [], this.#valuesOn(board)];
@@ -313,7 +293,7 @@ class LogBench {
         if (response !== null) done(response);
       }
     };
-    this.#connect?.(board, board, { received, closed: () => undefined }).write(encodeRequest(header, body));
+    this.#boards.connect?.(board, board, { received, closed: () => undefined }).write(encodeRequest(header, body));
   }
 
   #port(): ServicePart {

@@ -1,16 +1,14 @@
 /** Checks for the commit rule of a Raft that pulls. The learner's functions replace Raft's own in scenarios and random runs. */
 
-import type { Json } from "../../../../device/json.ts";
 import { rules } from "../../../../device/raft/index.ts";
-import { createRandom, type Random } from "../../../../device/random.ts";
-import { count } from "../../../base/words.ts";
-import { type Check, type Failure, firstFailure } from "../../check.ts";
+import type { Check } from "../../check.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
-import { replayOf, sceneRules, withResultsShown } from "../../play/scene-rules.ts";
+import { sceneRules, withResultsShown } from "../../play/scene-rules.ts";
 import { Caller } from "../../scenes/caller.ts";
-import { type Finding, findingOf, withLongCases } from "../../scenes/long-case.ts";
+import { type Finding, findingOf } from "../../scenes/cases.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
-import { boardsOf, failureOfScene, type Logs, play } from "../../scenes/scene.ts";
+import { boardsOf, figure8Logs, type Logs, play } from "../../scenes/scene.ts";
+import { type PlayScene, sceneCheck } from "../../scenes/scene-check.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
 import { type CommitRules, PullScene } from "./pull-scene.ts";
@@ -64,7 +62,7 @@ const scenarios: readonly Scenario[] = [
 
 /** Figure 8 of the paper, from its part (b) on. */
 const figure8: Scenario = {
-  logs: [[1, 2], [1, 2], [1], [1], [1, 3]],
+  logs: figure8Logs,
   play(pulling) {
     const { scene } = pulling;
     pulling.elect("n1");
@@ -84,36 +82,31 @@ const figure8: Scenario = {
  * @param isComplete Whether to use the learner's `mayCommit` as well. If so, Figure 8 and random runs must pass too.
  */
 export function fetchCheck(isComplete: boolean): Check {
-  const all = isComplete ? [...scenarios, figure8] : scenarios;
-  const byHand = (learner: Learner, played: Play) => playRules(learner, played, isComplete);
-  function repeat(learner: Learner, again: Json): Failure | null {
-    const isRandom = typeof again === "string";
-    const scenario = isRandom ? randomRun(again) : all[Number(again)];
-    if (scenario === undefined) return null;
-    const pulling = new PullScene((id) => rulesOf(learner, id, isComplete), scenario.logs, String(again));
+  const run = (learner: Learner, size: number) =>
+    (isComplete ? wrongCommit : wrongCount)(rulesOf(learner, "n1", isComplete), size);
+  return sceneCheck({
+    noun: "scenario",
+    summary: (counted) => `holds in all ${counted}, without an append`,
+    scenes: (isComplete ? [...scenarios, figure8] : scenarios).map((scenario) => sceneOf(scenario, isComplete)),
+    longCases: [{ sizes: [3, 12, 120], run }],
+    hasRandomRuns: isComplete,
+    usual: { ids: boardsOf(3), given: [[], [], []] },
+    rulesOf: (learner, played) => playRules(learner, played, isComplete),
+  });
+}
+
+function sceneOf(scenario: Scenario, isComplete: boolean): PlayScene {
+  return (learner, seed) => {
+    const pulling = new PullScene((id) => rulesOf(learner, id, isComplete), scenario.logs, seed);
     const problem = play(learner, pulling.scene, () => {
       scenario.play(pulling);
       return pulling.problem;
     });
-    const found = isRandom ? `a random run, seed ${again}` : "the same scenario as before";
-    const failure = failureOfScene({ ...pulling.scene, logs: pulling.logs }, problem, found, again);
-    return failure && { ...failure, recording: replayOf(learner, pulling.scene, byHand) };
-  }
-  const small: Check = {
-    repeat,
-    playing: { usual: { ids: boardsOf(3), given: [[], [], []] }, rulesOf: byHand },
-    search(learner) {
-      const failed = firstFailure(all, "scenario", (_, place) => repeat(learner, place));
-      return failed ?? { summary: `holds in all ${count(all.length, "scenario")}, without an append`, failure: null };
-    },
-    ...(isComplete && { trySeed: (learner, seed) => repeat(learner, `${seed}`) }),
+    return { scene: pulling.scene, problem, logs: pulling.logs };
   };
-  const run = (learner: Learner, size: number) =>
-    (isComplete ? wrongCommit : wrongCount)(rulesOf(learner, "n1", isComplete), size);
-  return withLongCases(small, [{ sizes: [3, 12, 120], run }]);
 }
 
-function playRules(learner: Learner, { given, seed }: Play, isComplete: boolean): PlayRules {
+function playRules(learner: Learner, { given, seed }: Omit<Play, "moves">, isComplete: boolean): PlayRules {
   const shownRules = (id: string) => withResultsShown(learner, rulesOf(learner, id, isComplete));
   const pulling = new PullScene(shownRules, given as Logs, String(seed));
   return sceneRules(learner, pulling.scene, {
@@ -167,39 +160,4 @@ function rulesOf(learner: Learner, id: string, isComplete: boolean): CommitRules
     heldByLeader: caller.exported("heldByLeader", readCount),
     mayCommit: isComplete ? caller.exported("mayCommit", readBoolean) : rules.mayCommitByCounting,
   };
-}
-
-const stepsOfRun = 300;
-
-/** Five boards with slow disks, crashes, and lost and late messages. */
-function randomRun(seed: string): Scenario {
-  return {
-    logs: [[], [], [], [], []],
-    play(pulling) {
-      const random = createRandom(seed);
-      for (let step = 0; step < stepsOfRun && pulling.problem === null; step += 1) {
-        disturb(pulling, random, random.pick(pulling.scene.ids));
-        pulling.check();
-      }
-    },
-  };
-}
-
-/** Performs one random step, usually the delivery of messages. */
-function disturb(pulling: PullScene, random: Random, id: string): void {
-  const { cluster } = pulling.scene;
-  const board = cluster.board(id);
-  const dice = random.between(0, 100);
-  const place = random.between(0, Math.max(1, cluster.queue.length));
-  if (!board.running) cluster.restart(id);
-  else if (dice < 45) for (let each = 0; each < 8; each += 1) pulling.deliverAt(0);
-  else if (dice < 50) pulling.deliverAt(place);
-  else if (dice < 54) cluster.dropAt(place);
-  else if (dice < 72) cluster.propose(id, `${dice}`);
-  else if (dice < 82) cluster.heartbeat(id);
-  else if (dice < 89) cluster.timeout(id);
-  else if (dice < 94) pulling.scene.setDisk(id, !board.isSlow && dice < 92);
-  else if (dice < 96) cluster.isolate(id);
-  else if (dice < 98) cluster.heal();
-  else cluster.crash(id);
 }

@@ -4,7 +4,7 @@ import { type Rules, replicationOf, rules } from "../../../../device/raft/index.
 import type { Fetch, Message } from "../../../../device/raft/types.ts";
 import { count, listed } from "../../../base/words.ts";
 import type { LogRow } from "../../../experiment/report/figure.ts";
-import { RaftScene, termsOf } from "../../scenes/scene.ts";
+import { type Logs, RaftScene, termsOf } from "../../scenes/scene.ts";
 
 /** The rules that the learner writes. */
 export type CommitRules = {
@@ -28,7 +28,7 @@ export class PullScene {
   readonly #checked = new Map<string, number>();
 
   /** @param commitRules Called at each start of a board. */
-  constructor(commitRules: (id: string) => CommitRules, logs: readonly (readonly number[])[], seed = "") {
+  constructor(commitRules: (id: string) => CommitRules, logs: Logs, seed: string) {
     this.scene = new RaftScene((id) => this.#rulesWith(commitRules(id)), logs, seed, "pull");
   }
 
@@ -127,8 +127,7 @@ export class PullScene {
     if (this.#fetch === null) return false;
     const { from, to, prevIndex, prevTerm } = this.#fetch;
     const [leader, follower] = [this.scene.cluster.raft(to), this.scene.cluster.raft(from)];
-    const log = Array.from({ length: leader.lastIndex }, (_, place) => leader.termAt(place + 1) ?? 0);
-    const held = Math.min(heldByFollower(prevIndex + 1, prevTerm, log), leader.lastIndex);
+    const held = Math.min(heldByFollower(prevIndex + 1, prevTerm, termsOf(leader)), leader.lastIndex);
     this.#held = held;
     if (prevIndex <= leader.lastIndex) return true;
     if (held > 0 && follower.term === leader.term && follower.termAt(held) !== leader.termAt(held)) {

@@ -14,7 +14,8 @@ import type { Json } from "../../../../device/json.ts";
 import type { Node, Program } from "../../../../device/node/index.ts";
 import { findSmallestFailure, type Place } from "../../../../sim/nodes/surprises.ts";
 import type { BroadcastPromise } from "../../../check/workloads/orders.ts";
-import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
+import { broadcastCase } from "./broadcast-cases.fixture.ts";
+import { broadcastJudge } from "./broadcast-cases.ts";
 
 /** A broadcast over links that lose messages. */
 function careless(node: Node, deliver: Deliver<Json>): Broadcast<Json> {

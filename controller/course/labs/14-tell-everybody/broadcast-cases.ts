@@ -1,25 +1,42 @@
-/** For each promise of a broadcast, the small case that shows whether an algorithm keeps it. */
+/** What labs 14 and 15 share: people write messages at nodes, which must deliver them. */
 
 import type { Json } from "../../../../device/json.ts";
-import type { Body } from "../../../../device/node/index.ts";
-import type { ClientRequest, Judge, SmallCase } from "../../../../sim/nodes/surprises.ts";
+import type { Body, Program } from "../../../../device/node/index.ts";
+import type { Judge, SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { type BroadcastPromise, type Contradiction, checkDeliveries } from "../../../check/workloads/orders.ts";
+import { boardsOf } from "../../scenes/scene.ts";
+import { ScriptedRun } from "../../scenes/scripted-run.ts";
+import type { Learner } from "../../script/learner.ts";
 
-/** The case for a promise. Its program must support the workload `broadcast`. */
-export function broadcastCase(promise: BroadcastPromise): SmallCase {
-  return {
-    ids: promise === "link" ? ["n1", "n2"] : ["n1", "n2", "n3"],
-    clients: clients[promise],
-    surprises: promise === "link" || promise === "best-effort" ? ["late", "cut", "dies"] : ["late", "dies"],
-    view: { type: "read" },
-    // Enough to send a message again after a cut.
-    settleMs: 300,
-    // The case for links shows what happens to acknowledgements.
-    isRoutine: ({ body }) => promise !== "link" && body.type === "received",
-  };
+const view = { type: "read" };
+
+/** A small case, in which each request has a client of its own. */
+export function broadcastsOf(nodes: number, requests: SmallCase["clients"][number]): Omit<SmallCase, "surprises"> {
+  return { ids: boardsOf(nodes), clients: requests.map((request) => [request]), view, settleMs: 300 };
 }
 
-/** Judges the runs of such a case. */
+/** The run of a long case. */
+export class BroadcastRun extends ScriptedRun {
+  constructor(learner: Learner, program: Program, nodes: number) {
+    super(learner, program, boardsOf(nodes), view);
+  }
+
+  write(node: string, message: string): void {
+    this.request(node, { type: "broadcast", message });
+  }
+
+  /** Lets all messages arrive, and waits until the running nodes have delivered as many as people wrote. */
+  finish(): void {
+    const running = this.ids.filter((id) => this.world.isAlive(id));
+    this.endDelays(() => running.every((id) => this.deliveredAt(id) >= this.calls.length));
+  }
+
+  deliveredAt(id: string): number {
+    return messagesOf(this.viewOf(id)).length;
+  }
+}
+
+/** Judges a run by one promise. */
 export function broadcastJudge(promise: BroadcastPromise): Judge<Contradiction> {
   return ({ calls, views, dead }) =>
     checkDeliveries(promise, {
@@ -28,23 +45,7 @@ export function broadcastJudge(promise: BroadcastPromise): Judge<Contradiction> 
     });
 }
 
-const onlyA = [[send("n1", "A")]];
-
-const clients: Record<BroadcastPromise, SmallCase["clients"]> = {
-  link: onlyA,
-  "best-effort": onlyA,
-  reliable: onlyA,
-  uniform: onlyA,
-  fifo: [[send("n1", "A"), send("n1", "B")]],
-  causal: [[send("n1", "Lunch?")], [{ ...send("n2", "Yes!"), when: (view) => messagesOf(view).includes("Lunch?") }]],
-  total: [[send("n1", "red")], [send("n2", "blue")]],
-};
-
-function send(node: string, message: string): ClientRequest {
-  return { node, body: { type: "broadcast", message } };
-}
-
 /** The messages that a node has delivered. In a small case, clients send each one once, so a repetition is a mistake. */
-function messagesOf({ messages = [], deliveries = messages }: Body): readonly Json[] {
+export function messagesOf({ messages = [], deliveries = messages }: Body): readonly Json[] {
   return deliveries;
 }

@@ -4,6 +4,7 @@ import type { Json } from "../../../../device/json.ts";
 import type { Body } from "../../../../device/node/index.ts";
 import { listed } from "../../../base/words.ts";
 import type { Narrator } from "../../narration/surprise-story.ts";
+import { messagesOf } from "./broadcast-cases.ts";
 
 /** Describes what nodes deliver. */
 export const broadcastNarrator: Narrator = {
@@ -11,7 +12,6 @@ export const broadcastNarrator: Narrator = {
     const news = messagesOf(now).slice(messagesOf(before).length);
     return news.length === 0 ? null : { label: news.join(", "), text: `delivers ${quoted(news)}` };
   },
-  answer: () => null,
   topic: ({ body }) => quoted([contentOf(body)]),
   remark({ calls, views, dead }, node) {
     const delivered = messagesOf(views.get(node) ?? {});
@@ -19,10 +19,6 @@ export const broadcastNarrator: Narrator = {
     return missing.length === 0 || dead.has(node) ? "" : `never delivers ${quoted(missing)}`;
   },
 };
-
-function messagesOf({ messages = [] }: Body): readonly Json[] {
-  return messages;
-}
 
 /** Unwraps the client's message from a message between nodes. Each broadcast layer adds a wrapper. */
 function contentOf(body: Body): Json {

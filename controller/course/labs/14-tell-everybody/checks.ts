@@ -7,21 +7,18 @@ import { count, listed } from "../../../base/words.ts";
 import type { BroadcastPromise } from "../../../check/workloads/orders.ts";
 import type { Check } from "../../check.ts";
 import { broadcastOffers } from "../../play/small-rules.ts";
-import { Delivery, placeOfDelivery } from "../../scenes/delivery.ts";
+import { createDelivery } from "../../scenes/delivery.ts";
 import { type LongCase, sizesUpTo, withUnusualTexts } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
-import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import type { Scenario } from "../../search/scenario.ts";
-import { broadcastCase, broadcastJudge } from "./broadcast-cases.ts";
+import { BroadcastRun, broadcastJudge, broadcastsOf } from "./broadcast-cases.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
 
 /** What the learner writes: `deliver` shows a message to the clients of this node. */
 type CreateHandlers = (node: Node, deliver: (message: Json) => void) => unknown;
-
-const view = { type: "read" };
 
 /** The last promise includes the others, so its runs add to theirs. */
 const randomRuns = {
@@ -51,7 +48,7 @@ export function broadcastCheck(promise: keyof typeof randomRuns): Check {
   return surpriseCheck({
     program: programOf,
     cases: [
-      { ...broadcastCase(promise), surprises: ["late", "dies"], surprisesMax: 3 },
+      { ...caseOf(3, ["n1"]), surprisesMax: 3 },
       { ...caseOf(3, ["n1", "n1", "n2"]), surprisesMax: 1 },
       // Of three nodes, any two are a majority.
       { ...caseOf(5, ["n1"]), surprises: ["dies"], surprisesMax: 2 },
@@ -67,7 +64,6 @@ export function broadcastCheck(promise: keyof typeof randomRuns): Check {
     },
     patienceMs: 20_000,
     narrator: broadcastNarrator,
-    placeOfView: placeOfDelivery,
   });
 }
 
@@ -78,12 +74,11 @@ const minorityOf = (ids: readonly string[]) => ids.slice(0, Math.ceil(ids.length
 const deadMinority: LongCase = {
   sizes: clusterSizes,
   run(learner, nodes) {
-    const ids = boardsOf(nodes);
-    const dead = minorityOf(ids);
-    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
+    const run = startRun(learner, nodes);
+    const dead = minorityOf(run.ids);
     for (const id of dead) run.kill(id);
-    run.request(`n${nodes}`, { type: "broadcast", message: "A" });
-    endDelays(run, ids.slice(dead.length), 1);
+    run.write(`n${nodes}`, "A");
+    run.finish();
     return run.finding(broadcastJudge("best-effort"), [
       `There are ${nodes} nodes. A minority is dead: ${listed(dead)}.`,
       `A person at n${nodes} writes "A".`,
@@ -95,11 +90,10 @@ const deadMinority: LongCase = {
 const lonelyMinority: LongCase = {
   sizes: clusterSizes,
   run(learner, nodes) {
-    const ids = boardsOf(nodes);
-    const few = minorityOf(ids);
-    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
+    const run = startRun(learner, nodes);
+    const few = minorityOf(run.ids);
     run.isLate = ({ src, dest }) => few.includes(src) && !few.includes(dest);
-    run.request("n1", { type: "broadcast", message: "A" });
+    run.write("n1", "A");
     run.passYear();
     for (const id of few) run.kill(id);
     return run.finding(broadcastJudge("uniform"), [
@@ -113,10 +107,9 @@ const lonelyMinority: LongCase = {
 const unusualTexts = withUnusualTexts((learner, one, other) => {
   // A published right answer counts copies in a plain object, and must still pass.
   if (one in Object.prototype) return null;
-  const ids = boardsOf(3);
-  const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
-  for (const message of [one, other]) run.request("n1", { type: "broadcast", message });
-  endDelays(run, ids, 2);
+  const run = startRun(learner, 3);
+  for (const message of [one, other]) run.write("n1", message);
+  run.finish();
   return run.finding(broadcastJudge("best-effort"), [`A person at n1 writes "${one}", and then "${other}".`]);
 });
 
@@ -124,11 +117,10 @@ const unusualTexts = withUnusualTexts((learner, one, other) => {
 const manyWriters: LongCase = {
   sizes: [12],
   run(learner, nodes) {
-    const ids = boardsOf(nodes);
-    const writers = [...ids.map(() => "n1"), ...ids.slice(1)];
-    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
-    for (const [place, id] of writers.entries()) run.request(id, { type: "broadcast", message: `${place + 1}` });
-    endDelays(run, ids, writers.length);
+    const run = startRun(learner, nodes);
+    const writers = [...run.ids.map(() => "n1"), ...run.ids.slice(1)];
+    for (const [place, id] of writers.entries()) run.write(id, `${place + 1}`);
+    run.finish();
     return run.finding(broadcastJudge("best-effort"), [
       `There are ${nodes} nodes. People at n1 write ${nodes} messages, from "1" to "${nodes}".`,
       `People at n2 to n${nodes} write one message each, from "${nodes + 1}" to "${writers.length}".`,
@@ -140,13 +132,12 @@ const manyWriters: LongCase = {
 const oldCopies: LongCase = {
   sizes: sizesUpTo(1_100),
   run(learner, messages) {
-    const ids = boardsOf(3);
-    const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
+    const run = startRun(learner, 3);
     run.isLate = ({ src, dest }) => src === "n3" || dest === "n1";
     for (let number = 1; number <= messages; number += 1) run.send("n1", { type: "broadcast", message: `${number}` });
     run.settle();
     run.passYear();
-    endDelays(run, ids, messages);
+    run.finish();
     return run.finding(broadcastJudge("best-effort"), [
       `People at n1 write ${count(messages, "message")}, from "1" to "${messages}".`,
       "All messages from n3 are late, and so are all messages to n1.",
@@ -166,12 +157,12 @@ function relay(promise: BroadcastPromise): LongCase {
     run(learner, hops) {
       const ids = boardsOf(2 * hops + 3);
       const row = ids.slice(0, hops);
-      const run = new ScriptedRun(learner, hiddenProgramOf(learner), ids, view);
+      const run = startRun(learner, ids.length);
       const slow = dies ? row : row.slice(0, -1);
       run.isLate = ({ src, dest }) => slow.includes(src) && dest !== ids[ids.indexOf(src) + 1];
-      run.request("n1", { type: "broadcast", message: "A" });
+      run.write("n1", "A");
       if (dies) for (const id of row) run.kill(id);
-      endDelays(run, dies ? ids.slice(hops) : ids, 1);
+      run.finish();
       return run.finding(broadcastJudge(promise), [
         `There are ${ids.length} nodes. A person at n1 writes "A".`,
         `"A" goes from n1 to n${slow.length + 1}, from each node to the next. The other copies on this way are late.`,
@@ -181,23 +172,16 @@ function relay(promise: BroadcastPromise): LongCase {
   };
 }
 
-/** Lets all messages arrive, and waits until these nodes have delivered as many as people wrote. */
-function endDelays(run: ScriptedRun, survivors: readonly string[], messages: number): void {
-  run.isLate = () => false;
-  run.release();
-  run.waitFor(() => survivors.every((id) => run.viewOf(id)["messages"]?.length >= messages));
+function startRun(learner: Learner, nodes: number): BroadcastRun {
+  return new BroadcastRun(learner, programOf(learner, false), nodes);
 }
 
 function programOf(learner: Learner, isShown: boolean): Program {
   return learnersProgram(learner, (node) => startNode(learner, node, isShown), isShown);
 }
 
-function hiddenProgramOf(learner: Learner): Program {
-  return programOf(learner, false);
-}
-
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
-  const { deliver, read } = new Delivery(learner, isShown);
+  const { deliver, read } = createDelivery(learner, isShown);
   const handlers = handlersFrom(functionOf<CreateHandlers>(learner, "default")(node, deliver), ["broadcast"]);
   const broadcast: Handlers[string] = (body, request) => {
     handlers["broadcast"]?.(body, request);
@@ -208,11 +192,6 @@ function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
 
 /** Each sender has a message of its own. All are sent at once. */
 function caseOf(nodes: number, senders: readonly string[]): SmallCase {
-  return {
-    ids: boardsOf(nodes),
-    clients: senders.map((node, place) => [{ node, body: { type: "broadcast", message: "ABC".charAt(place) } }]),
-    surprises: ["late", "dies"],
-    view,
-    settleMs: 300,
-  };
+  const requests = senders.map((node, at) => ({ node, body: { type: "broadcast", message: "ABC".charAt(at) } }));
+  return { ...broadcastsOf(nodes, requests), surprises: ["late", "dies"] };
 }

@@ -36,7 +36,7 @@ export function runClocks(program: Program, seed: number): readonly StampedEvent
 
 /** Records the true order of events, which no clock of a node can see: Lamport's "happened before". */
 class Causality {
-  readonly events: CausalEvent[] = [];
+  readonly events: (CausalEvent & { readonly message: Message | null })[] = [];
   readonly #latest = new Map<string, CausalEvent>();
   readonly #origins = new Map<Message, CausalEvent>();
 

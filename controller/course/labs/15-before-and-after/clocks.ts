@@ -59,6 +59,8 @@ export class Clocks {
   readonly #clocks = new Map<string, Instance>();
   readonly #latest = new Map<string, CausalEvent>();
   readonly #stamped: StampedEvent[] = [];
+  /** How many of those agree with each other. */
+  #judged = 0;
   #nowMs = startMs;
 
   constructor(learner: Learner, name: ClockName, ids: readonly string[]) {
@@ -79,7 +81,7 @@ export class Clocks {
     const stamp =
       sent === undefined ? clock.call("tick", [], readStamp) : clock.call("receive", [sent.stamp], readStamp);
     const causes = [this.#latest.get(node), sent?.event].filter((event) => event !== undefined);
-    const event = { node, message: null, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
+    const event = { node, past: new Set(causes.flatMap((each) => [each, ...each.past])) };
     this.#latest.set(node, event);
     this.#stamped.push({ event, stamp });
     return { event, stamp };
@@ -87,7 +89,10 @@ export class Clocks {
 
   /** What is wrong with the timestamps so far, or `null`. */
   judge(): string | null {
-    return checkClocks(this.#kind.promise, this.#stamped, this.#kind.isSmaller);
+    const { promise, isSmaller } = this.#kind;
+    const problem = checkClocks(promise, this.#stamped, isSmaller, this.#judged);
+    if (problem === null) this.#judged = this.#stamped.length;
+    return problem;
   }
 }
 

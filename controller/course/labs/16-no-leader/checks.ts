@@ -9,13 +9,14 @@ import { count, listed } from "../../../base/words.ts";
 import type { Check, Problem } from "../../check.ts";
 import type { Offer, PlayedRun } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
-import { type Finding, type LongCase, withUnusualTexts } from "../../scenes/long-case.ts";
+import type { Finding } from "../../scenes/cases.ts";
+import { type LongCase, withUnusualTexts } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
 import { learnersProgram, withLine } from "../../script/learners-program.ts";
 import type { Copies, Copy, Register } from "../../types.ts";
-import { type RegisterPromise, readValue, registerCase, registerJudge } from "./register-cases.ts";
+import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
 import { registerLooks } from "./register-looks.ts";
 import { registerNarrator } from "./register-narrator.ts";
 
@@ -186,7 +187,7 @@ function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPr
   const story: string[] = [];
   const openCalls = () => run.calls.filter(({ answer }) => answer === null);
   for (const { node, body, asks, stores } of steps) {
-    const open = openCalls();
+    const open: Call[] = openCalls();
     if (body?.type === "write" && open.some((call) => call.node === node && call.body.type === "write")) continue;
     const arrives = (message: Message) =>
       message.src === node && (isCopy(message) ? stores : asks).includes(message.dest);
@@ -199,7 +200,7 @@ function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPr
     story.push(`${event}. ${reach}.`, ...open.flatMap(answerText));
   }
   const open = openCalls();
-  endDelays(run);
+  run.endDelays(() => run.calls.every(({ answer }) => answer !== null));
   if (open.length > 0) story.push("All late messages arrive.", ...open.flatMap(answerText));
   return run.finding((ended) => judge(ended, promise), story);
 }
@@ -211,24 +212,18 @@ function oldestRound(late: readonly Flight[], node: string): readonly Flight[] {
   return rounds.find((round) => round.length > 1) ?? [];
 }
 
-function endDelays(run: ScriptedRun): void {
-  run.isLate = () => false;
-  run.release();
-  run.waitFor(() => run.calls.every(({ answer }) => answer !== null));
-}
-
 /** Ends a long case with a read that cannot reach n1. Then all late messages arrive. */
 function readAtN3(run: ScriptedRun, story: readonly string[]): Finding | null {
   run.isLate = ({ src, dest }) => src === "n3" && dest === "n1";
   const reading = ask(run, "n3", { type: "read" });
-  endDelays(run);
+  run.endDelays(() => run.calls.every(({ answer }) => answer !== null));
   const ending = ["A client reads at n3. The request from n3 to n1 is late.", ...answerText(reading)];
   return run.finding((ended) => judge(ended, "atomic"), [...story, ...ending]);
 }
 
 /** A sentence about the answer to a call, if it has one so far. */
 function answerText(call: Call): readonly string[] {
-  return call.answer === null ? [] : [`${call.node} ${registerNarrator.answer(call)?.text}.`];
+  return call.answer === null ? [] : [`${call.node} ${registerNarrator.answer?.(call)?.text}.`];
 }
 
 function judge(run: SmallRun, promise: RegisterPromise): Problem | null {
@@ -249,7 +244,7 @@ function judgeAnswers(run: SmallRun, promise: RegisterPromise): string | null {
     if (newer === undefined) continue;
     return `A client read an old value at ${call.node}, although the write of "${newer.body["value"]}" had finished.`;
   }
-  if (promise === "majority" || registerJudge(promise)(run) === null) return null;
+  if (promise === "majority" || judgeOrder(run) === null) return null;
   return "The value went back in time: a client read a newer value, and a later read found an older one.";
 }
 

@@ -12,13 +12,22 @@ import type { Node } from "../../../../device/node/index.ts";
 import type { Random } from "../../../../device/random.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../../sim/nodes/nodes.ts";
-import { findSmallestFailure, momentsOf, type SmallCase } from "../../../../sim/nodes/surprises.ts";
+import { findSmallestFailure, momentsOf, type SmallCase, type SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { surpriseStory } from "../../narration/surprise-story.ts";
-import { type RegisterPromise, registerCase, registerJudge } from "./register-cases.ts";
+import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
 import { registerNarrator } from "./register-narrator.ts";
 
+function judgeFreshness({ calls }: SmallRun): string | null {
+  const write = calls.find(({ body }) => body.type === "write");
+  const finishedUs = write?.answeredUs ?? Number.POSITIVE_INFINITY;
+  const stale = calls.find(
+    (call) => call.body.type === "read" && call.sentUs >= finishedUs && readValue(call) === null,
+  );
+  return stale === undefined ? null : `A client read the old value at ${stale.node}, after the write had finished.`;
+}
+
 function search(promise: RegisterPromise, register: (node: Node) => Register, small = registerCase, surprisesMax = 3) {
-  return findSmallestFailure(asNode(register), small, registerJudge(promise), surprisesMax);
+  return findSmallestFailure(asNode(register), small, promise === "atomic" ? judgeOrder : judgeFreshness, surprisesMax);
 }
 
 /** With 3 surprises, a search that finds nothing takes a second. */

@@ -1,7 +1,7 @@
 /** The small case that shows whether a register keeps its promise. */
 
 import type { Json } from "../../../../device/json.ts";
-import type { Call, ClientRequest, Judge, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
+import type { Call, ClientRequest, SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { judge } from "../../../check/check.ts";
 import type { HistoryEvent } from "../../../check/history/history.ts";
 import { historyOf } from "../../../check/history/operations.ts";
@@ -19,23 +19,9 @@ export const registerCase: SmallCase = {
   surprises: ["late"],
 };
 
-/** Judges the runs of this case. */
-export function registerJudge(promise: RegisterPromise): Judge {
-  return promise === "atomic" ? judgeOrder : judgeFreshness;
-}
-
 /** A read that begins while the write is on its way. */
 function readAt(node: string): ClientRequest {
   return { node, body: { type: "read", key: "x" }, pauseMs: 3 };
-}
-
-function judgeFreshness({ calls }: SmallRun): string | null {
-  const write = calls.find(({ body }) => body.type === "write");
-  const finishedUs = write?.answeredUs ?? Number.POSITIVE_INFINITY;
-  const stale = calls.find(
-    (call) => call.body.type === "read" && call.sentUs >= finishedUs && readValue(call) === null,
-  );
-  return stale === undefined ? null : `A client read the old value at ${stale.node}, after the write had finished.`;
 }
 
 /** Why these reads and writes of one key are not linearizable; `null` if they are. */

@@ -6,7 +6,6 @@ import { readValue } from "./register-cases.ts";
 
 /** Describes what clients read and wrote. */
 export const registerNarrator: Narrator = {
-  view: () => null,
   answer(call) {
     if (call.body.type === "write") {
       const value = JSON.stringify(call.body["value"]);
@@ -17,7 +16,6 @@ export const registerNarrator: Narrator = {
     return { label: `read ${found}`, text: `answers a read with ${found}` };
   },
   topic: ({ body }) => (body.type === "answer" ? "an answer" : topicOf(body)),
-  remark: () => "",
 };
 
 function topicOf({ question }: Body): string {

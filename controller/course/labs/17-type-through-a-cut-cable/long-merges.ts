@@ -2,8 +2,9 @@
 
 import { count } from "../../../base/words.ts";
 import { beat } from "../../judge/pulse.ts";
-import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
-import { type Finding, findingOf, type LongCase, sizesUpTo, yearMs } from "../../scenes/long-case.ts";
+import { askToSend, type Exchange, playOfExchanges } from "../../play/exchanges.ts";
+import { type Finding, findingOf } from "../../scenes/cases.ts";
+import { type LongCase, sizesUpTo, yearMs } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import type { Learner } from "../../script/learner.ts";
 import {
@@ -126,12 +127,7 @@ class LongRun {
 
   finding(problem: string | null, story: readonly string[]): Finding | null {
     const [ids, finding] = [this.#ids, findingOf(problem, story)];
-    const play = this.#learner.tracedLines && {
-      ids,
-      given: ids.length,
-      seed: 1,
-      moves: movesOf(ids, "copy", this.#taken),
-    };
+    const play = this.#learner.tracedLines && playOfExchanges(ids, ids.length, "copy", this.#taken);
     return finding && { ...finding, play };
   }
 

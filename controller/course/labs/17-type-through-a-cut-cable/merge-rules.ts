@@ -2,7 +2,7 @@
 
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import { askToSend, movesOf, sendOffers } from "../../play/exchanges.ts";
+import { askToSend, playOfExchanges, sendOffers } from "../../play/exchanges.ts";
 import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { yearMs } from "../../scenes/long-case.ts";
@@ -80,7 +80,8 @@ export function usualMerge(name: copies.TypeName): Omit<Play, "seed"> {
     copies.types[name].actionsAt("", at).map((action) => ({ node, body: copies.editRequest(action) })),
   );
   const sendings = editors.flatMap((node) => ids.filter((id) => id !== node).map((to) => askToSend(node, to)));
-  return { ids, given: ids.length, moves: [...movesOf(ids, "copy", [...edits, ...sendings]), { kind: "run" }] };
+  const play = playOfExchanges(ids, ids.length, "copy", [...edits, ...sendings]);
+  return { ...play, moves: [...play.moves, { kind: "run" }] };
 }
 
 /** The model of a text cannot tell equal letters apart. So each edit has a new letter, and none follows a repeated one. */

@@ -4,11 +4,12 @@ import { growOnlyCounter, observedRemoveSet } from "../../../../device/algorithm
 import type { Json } from "../../../../device/json.ts";
 import { type Body, type Node, startProgram, type Turns } from "../../../../device/node/index.ts";
 import { shortened } from "../../../base/words.ts";
-import type { EventsFigure, FigureEvent } from "../../../experiment/report/figure.ts";
-import type { Failure, Sentence } from "../../check.ts";
+import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
+import type { Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { askToSend, type Exchange, movesOf } from "../../play/exchanges.ts";
+import { askToSend, type Exchange, playOfExchanges } from "../../play/exchanges.ts";
 import { Caller, orStop, problemOfRun, Stop } from "../../scenes/caller.ts";
+import type { Finding } from "../../scenes/cases.ts";
 import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { copyFromLearner, type Learner } from "../../script/learner.ts";
@@ -138,14 +139,8 @@ export const types: Record<TypeName, DataType> = {
   },
 };
 
-export type Run = {
-  readonly problem: string | null;
-  readonly story: readonly Sentence[];
-  readonly figure: EventsFigure;
-  readonly play: Failure["play"];
-  /** The steps that were possible after the last one. */
-  readonly next: readonly Step[];
-};
+/** What is wrong with a run, and the steps that were possible after its last one. */
+type Run = { readonly finding: Finding | null; readonly next: readonly Step[] };
 
 /** The learner's copy. Its functions throw a `Stop` if the code fails. */
 type LearnersCopy = Copy & {
@@ -242,8 +237,9 @@ export function runSteps(
     }
     return null;
   });
-  const play = learner.tracedLines && { ids, given: nodes, seed: 1, moves: movesOf(ids, "copy", taken) };
-  return { problem, story, play, figure: { kind: "events", nodes: ids, events }, next: possible };
+  if (problem === null) return { finding: null, next: possible };
+  const play = learner.tracedLines && playOfExchanges(ids, nodes, "copy", taken);
+  return { finding: { problem, story, play, ...pictured({ kind: "events", nodes: ids, events }) }, next: [] };
 }
 
 /** Takes a step on the learner's copy and on the correct one. */

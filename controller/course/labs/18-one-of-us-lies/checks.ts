@@ -14,16 +14,17 @@ import {
 import type { Call } from "../../../../sim/nodes/surprises.ts";
 import { count } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import { type Check, type Failure, plainStory } from "../../check.ts";
+import { type Check, type Failure, outcomeOf, type Problem, plainStory, stated } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import type { Offer, Rules } from "../../play/rules.ts";
-import { Delivery } from "../../scenes/delivery.ts";
-import { findingOf, type LongCase, sizesUpTo, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
+import { findingOf } from "../../scenes/cases.ts";
+import { createDelivery } from "../../scenes/delivery.ts";
+import { type LongCase, sizesUpTo, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { panelOfView, worldRecordingOf } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
 import { withRandomRuns } from "../../search/random-runs.ts";
-import type { Scenario, Setup } from "../../search/scenario.ts";
+import type { RandomSetup, Scenario } from "../../search/scenario.ts";
 import type { Play } from "../../trace/play.ts";
 import type { Looks } from "../../trace/world-recording.ts";
 import type { Note, Teller } from "../../types.ts";
@@ -35,6 +36,8 @@ function notesOf(kinds: readonly Note["kind"][]): readonly (readonly Json[])[] {
 }
 
 const ids = ["n1", "n2", "n3", "n4"];
+/** Both checks demand this besides their own promise. */
+const honestPromise = "if n1 is honest, all honest nodes deliver its message, once, and nothing else";
 const allKinds: readonly Note["kind"][] = ["message", "echo", "ready"];
 
 /** The sender is honest, and another node lies. */
@@ -53,12 +56,11 @@ export function lieCheck(all: boolean): Check {
   // The first promise needs no third kind of note, and is tested twenty times faster without it.
   const kinds: readonly Note["kind"][] = all ? allKinds : ["message", "echo"];
   const lyingSender: LyingCase = { ids, liar: "n1", messages: notesOf(kinds) };
-  const judge = (lying: LyingCase, views: HonestViews) => judgeViews(lying, views, all);
   function failureOfLie(learner: Learner, lying: LyingCase, lie: Lie, found: string): Failure | null {
     const given = { lying, lie: [...lie] };
     const recording = worldRecordingOf(learner, { ids, given, ...looksOf(lying) });
     const views = viewsAfter(programOf(learner), lying, lie, recording);
-    const problem = judge(lying, views);
+    const problem = judgeViews(lying, views, all);
     return problem === null ? null : { ...failureOf(lying, lie, views, problem, found), recording };
   }
   const small: Check = {
@@ -66,20 +68,18 @@ export function lieCheck(all: boolean): Check {
       let lies = boldLies.length;
       // The second promise adds nothing for an honest sender.
       for (const lying of all ? [lyingSender] : [honestSender("A", notesOf(["echo", "ready"])), lyingSender]) {
-        const search = findLie(programOf(learner), lying, (views) => judge(lying, views));
+        const search = findLie(programOf(learner), lying, (views) => judgeViews(lying, views, all));
         lies += search.lies;
         if (search.failure === null) continue;
         const found = "the smallest lie that does this";
         const { lie, problem } = search.failure;
         // If the code uses `crypto`, it may not fail again.
-        const failure = failureOfLie(learner, lying, lie, found) ?? failureOf(lying, lie, new Map(), problem, found);
-        return { summary: found, failure };
+        return outcomeOf(failureOfLie(learner, lying, lie, found) ?? failureOf(lying, lie, new Map(), problem, found));
       }
-      for (const lie of boldLies) {
-        const failure = failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
-        if (failure !== null) return { summary: failure.found, failure };
-      }
-      return { summary: `holds against all ${count(lies, "lie")}`, failure: null };
+      let failure: Failure | null = null;
+      for (const lie of boldLies)
+        failure ??= failureOfLie(learner, honestSender("B", []), lie, "the same lie to all nodes");
+      return outcomeOf(failure, `holds against all ${count(lies, "lie")}`);
     },
     repeat(learner, again) {
       const { lying, lie } = again as Again;
@@ -103,7 +103,12 @@ export function lieCheck(all: boolean): Check {
 
 /** The liar sends any note to any node at any step. Its notes arrive at once, since it could as well send them later. */
 function scenarioOf(all: boolean): Scenario {
-  const setupOf = (lying: LyingCase): Setup => ({ ids, stepsMax: 60, requestsMax: 30, given: { lying, lie: [] } });
+  const setupOf = (lying: LyingCase): RandomSetup => ({
+    ids,
+    stepsMax: 60,
+    requestsMax: 30,
+    given: { lying, lie: [] },
+  });
   const lyingSender = setupOf({ ids, liar: "n1", messages: [] });
   const others = ["n2", "n3", "n4"].map((liar) => setupOf({ ...honestSender("A", []), liar }));
   return {
@@ -117,15 +122,16 @@ function scenarioOf(all: boolean): Scenario {
       const lies = offersOf(lying.liar);
       return {
         ...byHand,
-        view: { type: "read" },
         requestsAt: (node, run) => (node === lying.liar ? lies : byHand.requestsAt(node, run)),
-        judge({ views, calls }) {
+        // The rules for playing look at all nodes after each turn, which is slow.
+        judge: undefined,
+        judgeEnd({ views, calls }) {
           const honest = new Map([...views].filter(([id]) => id !== lying.liar));
           if (lying.request === undefined || calls.some(isBroadcast)) return judgeViews(lying, honest, all);
           const early = [...honest].find(([, view]) => deliveredIn(view) !== "");
-          return early === undefined
-            ? null
-            : `${early[0]} delivers a message, although n1 is honest and has sent none.`;
+          if (early === undefined) return null;
+          const problem = `${early[0]} delivers a message, although n1 is honest and has sent none.`;
+          return { promise: honestPromise, problem };
         },
         narrator: broadcastNarrator,
       };
@@ -150,10 +156,11 @@ function isBroadcast({ body }: Call): boolean {
   return body.type === "broadcast";
 }
 
-function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): string | null {
+function judgeViews({ request }: LyingCase, views: HonestViews, all: boolean): Problem | null {
   if (request !== undefined) return judgeHonestSender(JSON.stringify(request.body["message"]), views);
   const repeating = [...views].find(([, { messages = [] }]) => messages.length > 1);
-  if (repeating !== undefined) return `${repeating[0]} delivers more than once.`;
+  if (repeating)
+    return { promise: "no honest node delivers twice", problem: `${repeating[0]} delivers more than once.` };
   const different = new Set(Array.from(views.values(), deliveredIn).filter((messages) => all || messages !== ""));
   if (different.size < 2) return null;
   return different.has("")
@@ -179,16 +186,16 @@ function rulesOf(learner: Learner, { given }: Pick<Play, "given">, all: boolean)
   return {
     ...looksOf(lying),
     start: hostsWithLiar(programOf(learner), liar, new Map(lie)),
+    view: { type: "read" },
     allows: () => false,
     requestsAt: (node, { calls }) =>
       node === request?.node && !calls.some(isBroadcast) ? [{ label: "broadcast", body: request.body }] : [],
-    judge({ world, calls, isSettled }) {
-      const views = ids.filter((id) => id !== liar).map((id) => [id, world.peek(id, { type: "read" }) ?? {}] as const);
-      // The links repeat what is lost, so in a settled run every note has arrived.
-      if (isSettled && (request === undefined || calls.some(isBroadcast)))
-        return judgeViews(lying, new Map(views), all);
-      // The others may still deliver.
-      return judgeViews(lying, new Map(views.filter(([, view]) => deliveredIn(view) !== "")), false);
+    judge({ summary, calls, isSettled }) {
+      // The links repeat what is lost, so in a settled run every note has arrived. Before that, the others may still deliver.
+      const isOver = isSettled && (request === undefined || calls.some(isBroadcast));
+      const views = [...summary.views].filter(([id, view]) => id !== liar && (isOver || deliveredIn(view) !== ""));
+      const found = judgeViews(lying, new Map(views), isOver && all);
+      return found === null ? null : stated(found).problem;
     },
   };
 }
@@ -244,7 +251,7 @@ type Again = { readonly lying: LyingCase; readonly lie: readonly (readonly [node
 /** @param floodOf returns the notes of n4 that a node receives before each note of another node */
 function programOf(learner: Learner, floodOf = (): readonly Note[] => []): Program {
   return learnersProgram(learner, (node) => {
-    const { deliver, read } = new Delivery(learner, false);
+    const { deliver, read } = createDelivery(learner, false);
     const all = bestEffort<Note>(node, (note, sender) => {
       for (const lie of sender === node.id ? [] : floodOf()) {
         beat();
@@ -265,16 +272,17 @@ function programOf(learner: Learner, floodOf = (): readonly Note[] => []): Progr
   });
 }
 
-function judgeHonestSender(sent: string, views: HonestViews): string | null {
+function judgeHonestSender(sent: string, views: HonestViews): Problem | null {
   const isWrong = Array.from(views.values(), deliveredIn).some((messages) => messages !== sent);
-  return isWrong ? `n1 is honest and sends ${sent} to all nodes, but not every honest node delivers it once.` : null;
+  const problem = `n1 is honest and sends ${sent} to all nodes, but not every honest node delivers it once.`;
+  return isWrong ? { promise: honestPromise, problem } : null;
 }
 
 function deliveredIn({ messages = [] }: { readonly [field: string]: Json[] }): string {
   return messages.map((message) => JSON.stringify(message)).join(", ");
 }
 
-function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: string, found: string): Failure {
+function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: Problem, found: string): Failure {
   const { liar, request } = lying;
   const sent = [...lie].flatMap(([node, notes]) =>
     notes.map((note) => `${liar} sends ${node} ${textOf(note as Note)}.`),
@@ -284,13 +292,7 @@ function failureOf(lying: LyingCase, lie: Lie, views: HonestViews, problem: stri
     ...(request === undefined ? [] : [`${request.node} sends "${request.body["message"]}" to all nodes.`]),
     ...(sent.length === 0 ? [`${liar} sends nothing.`] : sent),
   ];
-  return {
-    problem,
-    found,
-    ...tableOf(views),
-    story: plainStory(story),
-    again: { lying, lie: [...lie] },
-  };
+  return { ...stated(problem), found, ...tableOf(views), story: plainStory(story), again: { lying, lie: [...lie] } };
 }
 
 function tableOf(views: HonestViews): Pictured {

@@ -17,7 +17,7 @@ import {
   stageSettings,
   tryCase,
 } from "../../../tester/stages/in-process.ts";
-import type { Check, Failure, Outcome } from "../../check.ts";
+import { type Check, type Failure, type Outcome, outcomeOf } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { ifTraced, linesOf, loadProbed } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
@@ -68,9 +68,7 @@ export function stageOf(check: string): StageName {
 
 /** The result of a stage, as the labs show it. */
 export function stageOutcome(runs: number, failure: StageFailure | null): Outcome {
-  if (failure === null) return { summary: `holds in all ${count(runs, "run")}`, failure };
-  const shown = shownFailure(failure);
-  return { summary: shown.found, failure: shown };
+  return outcomeOf(failure && shownFailure(failure), `holds in all ${count(runs, "run")}`);
 }
 
 /** Adds a hint if `error` may come from an entry without a command, which earlier starting files did not skip. */

@@ -1,18 +1,13 @@
 /** Lab 20: the same fault on our cache and on a real Redis, and both kinds of reads on a real ZooKeeper. */
 
 import { adriftElsewhere } from "../../../base/invocation.ts";
-import { painter } from "../../../base/paint.ts";
 import { count } from "../../../base/words.ts";
 import type { ConcludedRun } from "../../../experiment/analysis/conclude.ts";
-import { simulateAndConclude } from "../../../experiment/analysis/whole-run.ts";
-import { drawLanes } from "../../../experiment/report/lanes.ts";
-import { type Check, type Outcome, plainStory } from "../../check.ts";
-import { beat } from "../../judge/pulse.ts";
+import { type Check, type Outcome, outcomeOf } from "../../check.ts";
 import type { Learner } from "../../script/learner.ts";
+import { awaitingRun, lanesOf, simulate } from "../03-cut-the-leaders-cable/checks.ts";
 import type { RealRun, ServerExperiment } from "./real-servers.ts";
 
-/** With its margin, the picture fits into 80 columns. */
-const columns = 76;
 const folder = "my-labs/20-the-real-thing";
 /** By this time, our cache has its first master. */
 const firstMasterUs = 1_000_000;
@@ -21,9 +16,10 @@ const seedsMax = 100;
 /** The check that the learner's faults make our cache lose acknowledged writes. */
 const ourCacheCheck = checkOf((learners) => {
   const run = imitate(learners);
-  const picture = drawLanes(run, columns, painter(false));
+  const picture = lanesOf(run);
   if (lostIn(run) > 0) return { summary: ourLoss(run), picture, failure: null };
-  return failed("Our cache loses no acknowledged write with these faults.", "in the simulator", [], picture);
+  const problem = "Our cache loses no acknowledged write with these faults.";
+  return outcomeOf({ problem, found: "in the simulator", picture, story: [], again: null });
 });
 
 /** The check that they do so to a real Redis. Shows both losses. */
@@ -69,17 +65,13 @@ function checkOf(judge: (learners: ServerExperiment) => Outcome): Check {
 
 /** If a fault names a node, uses a seed with which n0 is the first master, as in `sentinel.py`. */
 function imitate({ imitation, bench }: ServerExperiment): ConcludedRun {
-  const shouldContinue = (): boolean => {
-    beat();
-    return true;
-  };
   const namesNoNode = imitation.faults.every(({ fault }) => "target" in fault && fault.target.kind !== "named");
-  if (namesNoNode) return simulateAndConclude(imitation, bench, { seed: 1, shouldContinue });
+  if (namesNoNode) return simulate(imitation, bench, 1);
   const beginning = { ...imitation, durationUs: firstMasterUs, faults: [] };
   for (let seed = 1; seed <= seedsMax; seed += 1) {
-    const { services } = simulateAndConclude(beginning, bench, { seed, shouldContinue });
+    const { services } = simulate(beginning, bench, seed);
     const masters = services.flatMap(({ lanes }) => lanes).find(({ name }) => name === "cache");
-    if (masters?.spans[0]?.board === "n0") return simulateAndConclude(imitation, bench, { seed, shouldContinue });
+    if (masters?.spans[0]?.board === "n0") return simulate(imitation, bench, seed);
   }
   throw new Error(`n0 is not the cache's first master with any of ${seedsMax} seeds.`);
 }
@@ -98,16 +90,6 @@ function lastReason(runs: readonly RealRun[]): string {
 }
 
 function missing(problem: string, command: string): Outcome {
-  const steps = ["Open a second terminal in the same folder, and run:", `sudo ${adriftElsewhere} ${command}`];
-  return failed(
-    problem,
-    "no such run of a real server",
-    [...steps, "When the run has ended, its result appears here."],
-    [],
-  );
-}
-
-function failed(problem: string, found: string, steps: readonly string[], picture: readonly string[]): Outcome {
-  const story = plainStory(steps);
-  return { summary: found, failure: { problem, found, picture, story, again: null } };
+  const failure = { problem, found: "no such run of a real server", picture: [] };
+  return awaitingRun(failure, `sudo ${adriftElsewhere} ${command}`, "result");
 }

@@ -1,15 +1,14 @@
 /** Lab 21: nodes decide one proposed value, whatever happens to their messages, and do decide once the network is calm. */
 
-import type { Json } from "../../../../device/json.ts";
 import { createRandom, shuffled } from "../../../../device/random.ts";
 import { count, ordinal } from "../../../base/words.ts";
-import { type Check, type Failure, plainStory } from "../../check.ts";
+import { type Check, type Failure, outcomeOf } from "../../check.ts";
 import { neededOf } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { playgroundOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
-import { withRandomRuns } from "../../search/random-runs.ts";
-import type { Fault, Scenario, Setup } from "../../search/scenario.ts";
+import { unrepeated, withRandomRuns } from "../../search/random-runs.ts";
+import type { Fault, RandomSetup, Scenario } from "../../search/scenario.ts";
 import { Adversary, type Faults, plots, type Requests } from "./decision-adversary.ts";
 import { playContest } from "./decision-contest.ts";
 import { decisionRules, decisionRunRules } from "./decision-rules.ts";
@@ -82,9 +81,9 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
         const requests = requestsOf(learner);
         for (let seed = 0; seed < seeds && failure === null; seed += 1) failure = tryRun(learner, seed, requests);
       }
-      return { summary: failure?.found ?? `holds in ${count(fixed.length + seeds, "hostile run")}`, failure };
+      return outcomeOf(failure, `holds in ${count(fixed.length + seeds, "hostile run")}`);
     },
-    repeat: (learner, again) => (isSchedule(again) ? failureOf(learner, again, "the same case as before") : null),
+    repeat: (learner, again) => failureOf(learner, again as Schedule, "the same case as before"),
     playing: { usual: { ids: boardsOf(3) }, rulesOf: decisionRules },
   };
   // The shared search finds nodes that get stuck, but seldom a second decision. So the adversary goes on beside it.
@@ -97,7 +96,7 @@ function checkOf(fixed: readonly Schedule[], laps: number, faults: Faults, endsC
 }
 
 function scenarioOf({ repeats, restarts }: Faults, endsCalm: boolean): Scenario {
-  const setupOf = (size: number): Setup => ({ ids: boardsOf(size), stepsMax: 40 * size, requestsMax: 5 });
+  const setupOf = (size: number): RandomSetup => ({ ids: boardsOf(size), stepsMax: 40 * size, requestsMax: 5 });
   const allowed = { lose: true, repeat: repeats, restart: restarts, die: endsCalm };
   return {
     runs: { early: 0, late: 200 },
@@ -105,7 +104,7 @@ function scenarioOf({ repeats, restarts }: Faults, endsCalm: boolean): Scenario 
     faults: (Object.keys(allowed) as Fault[]).filter((fault) => allowed[fault]),
     rulesOf(learner, _setup, narrate) {
       const rules = decisionRunRules(learner, narrate);
-      return endsCalm ? rules : { ...rules, judge: () => null };
+      return endsCalm ? rules : { ...rules, judgeEnd: undefined };
     },
   };
 }
@@ -174,8 +173,7 @@ function smallestFailure(learner: Learner, schedule: Schedule, problem: string |
   const steps = neededOf(withPlain(withPlain(schedule.steps, [""], "X"), oddValues, "W"), fails);
   // The shorter schedule may have failed only for lack of patience.
   const repeated = failureOf(learner, { ...schedule, steps }, found) ?? failureOf(learner, schedule, found);
-  const story = plainStory(["To see the steps of this failure, use `node.random()` instead of `crypto`."]);
-  return repeated ?? { problem, found: "in a run that did not repeat", picture: [], story, again: schedule };
+  return repeated ?? unrepeated(problem, schedule);
 }
 
 function failureOf(learner: Learner, again: Schedule, found: string): Failure | null {
@@ -200,8 +198,4 @@ function play(
 
 function proposal(node: string, value: string): Step {
   return { kind: "propose", node, value };
-}
-
-function isSchedule(again: Json): again is Schedule {
-  return Object.hasOwn(Object(again), "steps");
 }

@@ -164,8 +164,8 @@ export class Adversary {
   /** Makes a node send a request, and returns its shape. */
   #wake(node: string): string | undefined {
     const boot = this.#run.boots.get(node);
-    for (let timeouts = 0; timeouts < timeoutsPerTryMax && boot?.hasDecided === false; timeouts += 1) {
-      const hasTimer = boot.isAsked && boot.wakeMs !== null;
+    for (let timeouts = 0; timeouts < timeoutsPerTryMax && boot?.decider.hasDecided === false; timeouts += 1) {
+      const hasTimer = boot.decider.wanted !== null && boot.wakeMs !== null;
       if (!hasTimer && timeouts > 1) break;
       const sent = hasTimer ? this.take({ kind: "timeout", node, times: 1 }) : this.#propose(node);
       const request = sent.find((letter) => this.#isRequest(letter));
@@ -210,7 +210,7 @@ export class Adversary {
     const { letters, boots } = this.#run;
     const group = [node, ...others];
     this.#wake(node);
-    for (let steps = 0; steps < 10 * group.length && boots.get(node)?.hasDecided === false; steps += 1) {
+    for (let steps = 0; steps < 10 * group.length && boots.get(node)?.decider.hasDecided === false; steps += 1) {
       const open = letters.filter(
         ({ src, dest, hasArrived }) => !hasArrived && group.includes(src) && group.includes(dest),
       );

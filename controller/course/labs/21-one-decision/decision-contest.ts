@@ -30,7 +30,7 @@ export function playContest(run: DecisionRun, adversary: Adversary, random: Rand
     if (random.chance(3, 4)) order.sort((one, other) => offered.lastIndexOf(one) - offered.lastIndexOf(other));
     return order.slice(0, count);
   };
-  const undecided = () => ids.filter((id) => run.boots.get(id)?.hasDecided === false);
+  const undecided = () => ids.filter((id) => run.boots.get(id)?.decider.hasDecided === false);
 
   const overlaps = random.chance(1, 2);
   let previous: string | undefined;

@@ -2,8 +2,8 @@
 
 import type { Json } from "../../../../device/json.ts";
 import { keyOf } from "../../../../device/node/exact-json.ts";
-import type { Body, Message, Node, Program } from "../../../../device/node/index.ts";
-import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import type { Body, Node, Program } from "../../../../device/node/index.ts";
+import { type Host, type HostStart, hostOf, type StartNode } from "../../../../sim/nodes/node-host.ts";
 import { listed } from "../../../base/words.ts";
 import type { Offer, Rules } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
@@ -25,107 +25,110 @@ export function decisionProgram(learner: Learner, onDecision: (id: string, value
   };
 }
 
-/** The proposals and decisions of a run. They outlast restarts. */
+/** A node since its last start. `wanted` is the latest value that a client has proposed there. */
+export type Decider = Host & { wanted: string | null; hasDecided: boolean };
+
+/** Starts the nodes of a run, and follows their proposals and decisions, which outlast restarts. */
 export class Decisions {
-  readonly proposed = new Set<unknown>();
-  readonly byNode = new Map<string, unknown>();
-  /** By node: the first messages of its attempts, since its last start and before that. */
-  readonly #attempts = new Map<string, { readonly own: Body[]; readonly earlier: readonly Body[] }>();
+  /** What is wrong with the first wrong decision. */
+  problem: string | null = null;
+  readonly #learner: Learner;
+  readonly #narrate: Narrate | undefined;
+  readonly #startHost: StartNode;
+  readonly #deciders = new Map<string, Decider>();
+  readonly #proposed = new Set<unknown>();
+  readonly #byNode = new Map<string, { readonly value: unknown; readonly isWrong: boolean }>();
+  /** By node: the first message of each of its attempts. */
+  readonly #attempts = new Map<string, readonly string[]>();
   #reuse = "";
+  #starts = 0;
 
-  /** Call before a node starts. */
-  start(id: string): void {
-    const { own = [], earlier = [] } = this.#attempts.get(id) ?? {};
-    this.#attempts.set(id, { own: [], earlier: [...earlier, ...own] });
+  constructor(learner: Learner, narrate: Narrate | undefined) {
+    this.#learner = learner;
+    this.#narrate = narrate;
+    const program = decisionProgram(learner, (id, value) => this.#add(id, value));
+    this.#startHost = hostOf(learnersProgram(learner, program));
   }
 
-  /** Notes what a node sends for a proposal. Returns a sentence if it began with the same message before a restart, or `null`. */
-  attempt(id: string, [first]: readonly Message[]): string | null {
-    const attempts = this.#attempts.get(id);
-    if (first === undefined || attempts === undefined) return null;
-    attempts.own.push(first.body);
-    if (!attempts.earlier.some((body) => keyOf(body) === keyOf(first.body))) return null;
-    this.#reuse = `${id} has sent ${labelOf(first.body)} both before and after its restart`;
-    return `${id} sends ${labelOf(first.body)} again, as before its restart.`;
-  }
-
-  /** Notes a decision. Returns it in words, with what is wrong with it; `null` if it is nothing new. */
-  add(id: string, value: unknown): { readonly text: string; readonly problem: string | null } | null {
-    if (this.proposed.has(value) && this.byNode.get(id) === value) return null;
-    const text = `${id} decides ${decisionText(value)}`;
-    const other = [...this.byNode].find(([, decided]) => decided !== value);
-    this.byNode.set(id, value);
-    const cause = this.#reuse && `, and ${this.#reuse}`;
-    const conflict =
-      other === undefined ? null : `${text}, but ${other[0]} has decided ${decisionText(other[1])}${cause}.`;
-    return {
-      text: `${text}.`,
-      problem: this.proposed.has(value) ? conflict : `${text}, which no client has proposed.`,
+  /** The seed depends only on the number of starts, so that a run is the same when it is taken over. */
+  start(start: Omit<HostStart, "seed">): Decider {
+    const { id } = start;
+    const host = this.#startHost({ ...start, seed: this.#starts++ });
+    const earlier = this.#attempts.get(id) ?? [];
+    const turn: Host["turn"] = (input, done) => {
+      if (input.message?.src !== "client") return host.turn(input, done);
+      decider.wanted = input.message.body["value"];
+      this.#proposed.add(decider.wanted);
+      host.turn(input, (outcome) => {
+        if ("messages" in outcome && outcome.messages[0]) this.#noteAttempt(id, outcome.messages[0].body, earlier);
+        done(outcome);
+      });
     };
+    const decider: Decider = { ...host, turn, wanted: null, hasDecided: false };
+    this.#deciders.set(id, decider);
+    return decider;
+  }
+
+  /** Whether a node was asked since its last start, and has never decided. */
+  isWaiting(id: string): boolean {
+    return this.#deciders.get(id)?.wanted != null && !this.#byNode.has(id);
+  }
+
+  roleOf(id: string): NonNullable<TracedMachine["role"]> {
+    const decision = this.#byNode.get(id);
+    if (decision)
+      return { text: `decided ${decisionText(decision.value)}`, look: decision.isWrong ? "wrong" : "strong" };
+    return { text: this.isWaiting(id) ? `wants ${excerptOf(this.#deciders.get(id)?.wanted)}` : "undecided" };
+  }
+
+  /** @param earlier the node's attempts before its last start */
+  #noteAttempt(id: string, first: Body, earlier: readonly string[]): void {
+    this.#attempts.set(id, [...(this.#attempts.get(id) ?? []), keyOf(first)]);
+    if (!earlier.includes(keyOf(first))) return;
+    this.#reuse = `, and ${id} has sent ${labelOf(first)} both before and after its restart`;
+    this.#narrate?.({ text: `${id} sends ${labelOf(first)} again, as before its restart.`, place: null });
+  }
+
+  #add(id: string, value: unknown): void {
+    const decider = this.#deciders.get(id);
+    if (decider !== undefined) decider.hasDecided = true;
+    const isProposed = this.#proposed.has(value);
+    if (this.problem !== null || (isProposed && this.#byNode.get(id)?.value === value)) return;
+    const text = `${id} decides ${decisionText(value)}`;
+    const [other, decision] = [...this.#byNode].find(([, each]) => each.value !== value) ?? [];
+    if (!isProposed) this.problem = `${text}, which no client has proposed.`;
+    else if (decision)
+      this.problem = `${text}, but ${other} has decided ${decisionText(decision.value)}${this.#reuse}.`;
+    this.#byNode.set(id, { value, isWrong: this.problem !== null });
+    this.#narrate?.({ text: `${text}.`, place: this.#learner.lineOf() });
   }
 }
 
 /** The rules of a run that is played by hand. */
 export function decisionRules(learner: Learner): Rules {
-  const { watch, ...rules } = decisionRunRules(learner, narratorOfTrace(learner));
-  return {
-    ...rules,
-    requestsAt: () => ["A", "B"].map(offerOf),
-    judge: watch,
-    allowsRepeats: true,
-    holdsOwnMessages: true,
-  };
+  const rules = decisionRunRules(learner, narratorOfTrace(learner));
+  return { ...rules, requestsAt: () => ["A", "B"].map(offerOf), allowsRepeats: true, holdsOwnMessages: true };
 }
 
-/** The rules of a random run. Its judge demands a decision at each running node that was asked since its last start. */
-export function decisionRunRules(learner: Learner, narrate?: Narrate) {
-  const asked = new Set<string>();
-  const decisions = new Decisions();
-  const roles = new Map<string, NonNullable<TracedMachine["role"]>>();
-  let problem: string | null = null;
-  let starts = 0;
-  const program = decisionProgram(learner, (id, value) => {
-    const decision = decisions.add(id, value);
-    if (decision === null) return;
-    problem ??= decision.problem;
-    roles.set(id, { text: `decided ${decisionText(value)}`, look: problem === null ? "strong" : "wrong" });
-    narrate?.({ text: decision.text, place: learner.lineOf() });
-  });
-  const startHost = hostOf(learnersProgram(learner, program));
+/** The rules of a random run. In the end, each running node must have a decision if it was asked since its last start. */
+export function decisionRunRules(learner: Learner, narrate?: Narrate): RunRules {
+  const decisions = new Decisions(learner, narrate);
   return {
-    start(start) {
-      decisions.start(start.id);
-      asked.delete(start.id);
-      if (!decisions.byNode.has(start.id)) roles.delete(start.id);
-      // The same seeds as in `DecisionRun`.
-      const host = startHost({ ...start, seed: starts++ });
-      const turn: typeof host.turn = (input, done) => {
-        if (input.message?.src === "client") {
-          const { value } = input.message.body;
-          decisions.proposed.add(value);
-          asked.add(start.id);
-          if (!decisions.byNode.has(start.id)) roles.set(start.id, { text: `wants ${excerptOf(value)}` });
-        }
-        host.turn(input, (outcome) => {
-          const isAttempt = input.message?.src === "client" && "messages" in outcome;
-          const reuse = isAttempt ? decisions.attempt(start.id, outcome.messages) : null;
-          if (reuse !== null) narrate?.({ text: reuse, place: null });
-          done(outcome);
-        });
-      };
-      return { ...host, turn };
-    },
-    panelOf: (world, id) => ({ role: roles.get(id) ?? { text: "undecided" }, ...savedLines(world.savedBy(id)) }),
+    start: (start) => decisions.start(start),
+    panelOf: (world, id) => ({ role: decisions.roleOf(id), ...savedLines(world.savedBy(id)) }),
     labelOf,
-    requestsAt: (_node, run) => [offerOf(unusedText(run, "value"))],
-    watch: () => problem,
-    judge({ dead }) {
-      const stuck = [...asked].filter((id) => !dead.has(id) && !decisions.byNode.has(id));
-      return stuck.length === 0
-        ? null
-        : { problem: `The network is calm, but there is no decision at ${listed(stuck)}.`, stuck };
+    requestsAt(node, run) {
+      const unused = unusedText(run, "value");
+      const textOf = (value: string) => `A client proposes "${value}" at ${node}.`;
+      return [unused, unused, unused, ""].map((value) => ({ ...offerOf(value), text: textOf(value) }));
     },
-  } satisfies RunRules;
+    judge: () => decisions.problem,
+    judgeEnd({ views, dead }) {
+      const stuck = [...views.keys()].filter((id) => !dead.has(id) && decisions.isWaiting(id));
+      const problem = `The network is calm, but there is no decision at ${listed(stuck)}.`;
+      return stuck.length === 0 ? null : { problem, stuck };
+    },
+  };
 }
 
 function offerOf(value: string): Offer {

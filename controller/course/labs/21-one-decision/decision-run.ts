@@ -4,18 +4,18 @@
  */
 
 import type { Json } from "../../../../device/json.ts";
-import { copyOf, copyOfFields } from "../../../../device/node/copy.ts";
-import type { Message, Turns } from "../../../../device/node/index.ts";
-import { count, listed, shortened } from "../../../base/words.ts";
+import { copyOf } from "../../../../device/node/copy.ts";
+import type { Message } from "../../../../device/node/index.ts";
+import { count, listed } from "../../../base/words.ts";
 import type { Sentence } from "../../check.ts";
-import { startWatched } from "../../diagnosis/watched-node.ts";
+import { receivingText } from "../../diagnosis/message-text.ts";
 import { beat } from "../../judge/pulse.ts";
 import { yearMs } from "../../scenes/long-case.ts";
 import { type Learner, stopText } from "../../script/learner.ts";
 import type { Action, Move } from "../../trace/play.ts";
 import { excerptOf } from "../../trace/recording.ts";
 import { MessageIds, movesMax } from "../../trace/tape.ts";
-import { Decisions, decisionProgram } from "./decision-rules.ts";
+import { type Decider, Decisions } from "./decision-rules.ts";
 
 /** A step that is impossible has no effect, so that any step can be left out of a failing schedule. */
 export type Step = { readonly node: string } & (
@@ -36,7 +36,7 @@ export type Letter = Message & {
 };
 
 /** A node since its last start. */
-type Boot = { readonly turns: Turns; nowMs: number; wakeMs: number | null; isAsked: boolean; hasDecided: boolean };
+type Boot = { readonly decider: Decider; nowMs: number; wakeMs: number | null };
 
 /** A node that polls needs many timers for one timeout. */
 const silentTimersMax = 500;
@@ -56,21 +56,18 @@ export class DecisionRun {
   isStorm = false;
   /** The nodes that were asked and never decide, if that is the problem. */
   stuck: readonly string[] | undefined;
-  readonly #learner: Learner;
   readonly #isShown: boolean;
-  readonly #decisions = new Decisions();
+  readonly #decisions: Decisions;
   /** Outlasts restarts. */
   readonly #saved = new Map<string, Json>();
   readonly #messageIds = new MessageIds();
-  #starts = 0;
   #turns = 0;
   /** How many more messages the story lists. */
   #listable = Number.POSITIVE_INFINITY;
 
   constructor(learner: Learner, ids: readonly string[], isShown = false) {
-    learner.journal.clear();
     this.ids = ids;
-    this.#learner = learner;
+    this.#decisions = new Decisions(learner, isShown ? (sentence) => this.story.push(sentence) : undefined);
     this.#isShown = isShown;
     this.#narrate(`The run has ${count(ids.length, "node")}. A message arrives only where a step says so.`);
     for (const id of ids) this.#start(id);
@@ -82,8 +79,6 @@ export class DecisionRun {
     if (boot === undefined || this.problem !== null) return;
     switch (step.kind) {
       case "propose": {
-        this.#decisions.proposed.add(step.value);
-        boot.isAsked = true;
         this.#narrate(`A client proposes ${excerptOf(step.value)} at ${node}.`);
         const body = { type: "propose", value: step.value };
         this.#record({ kind: "request", client: "client", node, body }, boot.nowMs);
@@ -127,8 +122,7 @@ export class DecisionRun {
     if (this.problem !== null) return;
     this.#narrate(`${losesOld ? "All messages on their way are lost. " : ""}From now on, the network is calm.`);
     const boots = [...this.boots];
-    const waiting = () =>
-      boots.filter(([id, { isAsked }]) => isAsked && !this.#decisions.byNode.has(id)).map(([id]) => id);
+    const waiting = () => this.ids.filter((id) => this.boots.has(id) && this.#decisions.isWaiting(id));
     let read = losesOld ? this.letters.length : 0;
     for (const letter of this.#isShown ? this.letters.slice(0, read) : []) {
       if (!letter.hasArrived) this.#record({ kind: "drop", message: this.#messageIds.of(letter) });
@@ -159,12 +153,13 @@ export class DecisionRun {
   }
 
   #start(id: string): void {
-    const program = decisionProgram(this.#learner, (_id, value) => this.#decide(id, value));
     this.#messageIds.restart(id);
-    this.#decisions.start(id);
-    const start = { id, ids: this.ids, saved: copyOf(this.#saved.get(id) ?? null, "state"), seed: this.#starts++ };
-    const turns = startWatched(this.#learner, program, start);
-    this.boots.set(id, { turns, nowMs: 0, wakeMs: null, isAsked: false, hasDecided: false });
+    const saved = copyOf(this.#saved.get(id) ?? null, "state");
+    this.boots.set(id, {
+      decider: this.#decisions.start({ id, ids: this.ids, saved, atMs: 0 }),
+      nowMs: 0,
+      wakeMs: null,
+    });
     this.#turn(id, null);
   }
 
@@ -182,23 +177,13 @@ export class DecisionRun {
   #deliver(letter: Letter): void {
     const { src, dest, body } = letter;
     if (this.problem !== null || !this.boots.has(dest)) return;
-    if (this.#isShown && this.#mayList()) {
-      const { type = "", ...fields } = body;
-      const content = shortened(
-        excerptOf(fields)
-          .replace(/"(\w+)":/g, "$1: ")
-          .replaceAll(",", ", "),
-        120,
-      );
-      const text = `${dest} receives ${type} ${content} from ${src === dest ? "itself" : src}`;
-      this.#narrate(`${text}${letter.hasArrived ? " once more" : ""}.`);
-    }
     if (this.#isShown) {
+      if (this.#mayList()) this.#narrate(`${dest} ${receivingText(letter)}${letter.hasArrived ? " once more" : ""}.`);
       const kind = letter.hasArrived ? "repeat" : "deliver";
       this.#record({ kind, message: this.#messageIds.of(letter) }, this.boots.get(dest)?.nowMs);
     }
     letter.hasArrived = true;
-    this.#turn(dest, { src, dest, body: copyOfFields(body) });
+    this.#turn(dest, { src, dest, body });
   }
 
   /** Counts a message that the story could list. */
@@ -213,32 +198,20 @@ export class DecisionRun {
     if (boot === undefined || this.problem !== null) return;
     beat();
     this.#turns += 1;
-    try {
-      const { messages, save, wakeMs } = boot.turns.turn(boot.nowMs, message);
-      boot.wakeMs = wakeMs;
-      const reuse = message?.src === "client" ? this.#decisions.attempt(id, messages) : null;
-      if (reuse !== null) this.#narrate(reuse);
-      for (const { src, dest, body } of messages) {
+    const { decider, nowMs } = boot;
+    decider.turn({ atMs: nowMs, clockMs: nowMs, message }, (outcome) => {
+      this.problem = this.#decisions.problem ?? ("error" in outcome ? stopText(id, outcome.error) : null);
+      if ("error" in outcome) return;
+      boot.wakeMs = outcome.wakeMs;
+      for (const { src, dest, body } of outcome.messages) {
         const shape = body.type + fieldsOf(body);
-        const letter = { src, dest, body, shape, mayReveal: boot.hasDecided, hasArrived: false };
+        const letter = { src, dest, body, shape, mayReveal: decider.hasDecided, hasArrived: false };
         this.letters.push(letter);
         if (this.#isShown) this.#messageIds.of(letter);
       }
-      if (save === undefined) return;
       // A copy, because a program may change `node.saved` without saving it.
-      this.#saved.set(id, copyOf(save, "state"));
-    } catch (error) {
-      this.problem ??= stopText(id, error);
-    }
-  }
-
-  #decide(id: string, value: unknown): void {
-    const boot = this.boots.get(id);
-    if (boot !== undefined) boot.hasDecided = true;
-    const decision = this.problem === null ? this.#decisions.add(id, value) : null;
-    if (decision === null) return;
-    this.problem = decision.problem;
-    if (this.#isShown) this.#narrate(decision.text, this.#learner.lineOf());
+      if (outcome.save !== undefined) this.#saved.set(id, copyOf(outcome.save, "state"));
+    });
   }
 
   /** Without a common time, each move takes 1 ms. `atMs` is on the clock of its node. */
@@ -248,8 +221,8 @@ export class DecisionRun {
     moves.push({ ...action, atUs: 1_000 * (moves.length + 1), clocks: { atMs, clockMs: atMs } });
   }
 
-  #narrate(text: string, place: string | null = null): void {
-    if (this.#isShown) this.story.push({ text, place });
+  #narrate(text: string): void {
+    if (this.#isShown) this.story.push({ text, place: null });
   }
 }
 

@@ -2,23 +2,21 @@
 
 import type { Json } from "../../../../device/json.ts";
 import type { Handlers, Node, Program } from "../../../../device/node/index.ts";
-import { hostOf } from "../../../../sim/nodes/node-host.ts";
+import { type BegunTurn, hostOf } from "../../../../sim/nodes/node-host.ts";
 import type { Problem } from "../../check.ts";
 import type { Rules } from "../../play/rules.ts";
 import { copyFromLearner, functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import { narratorOfTrace } from "../../search/run-story.ts";
-import type { Narrate, RunRules } from "../../search/scenario.ts";
-import type { Play } from "../../trace/play.ts";
+import type { Narrate, RunRules, Setup } from "../../search/scenario.ts";
 import { lined } from "../../trace/recording.ts";
-import type { Looks } from "../../trace/world-recording.ts";
 import type { Account } from "../../types.ts";
 import { savedLines } from "../21-one-decision/decision-rules.ts";
 
-export type AccountState = "untouched" | "locked" | "refused" | "committed" | "aborted";
+type AccountState = "untouched" | "locked" | "refused" | "committed" | "aborted";
 type Saved = { readonly account?: AccountState; readonly own?: Json };
 
-export const deeds: Readonly<Record<AccountState, string>> = {
+const deeds: Readonly<Record<AccountState, string>> = {
   untouched: "",
   locked: "locks its account",
   refused: "finds that its account refuses",
@@ -27,16 +25,16 @@ export const deeds: Readonly<Record<AccountState, string>> = {
 };
 
 export const coordinatorId = "n1";
-export const transferRequest = { type: "new transfer" };
+const transferRequest = { type: "new transfer" };
 const accountRequest = { type: "show account" };
 /** Longer timers end after this time, so that a run outlasts every timeout. */
-export const dayMs = 24 * 3_600_000;
+const dayMs = 24 * 3_600_000;
 
 /** The program of all nodes. `onChange` is called from within the learner's call of an account. */
-export function transferProgram(
+function transferProgram(
   learner: Learner,
   refusing: readonly string[],
-  onChange?: (id: string, state: AccountState) => void,
+  onChange: (id: string, state: AccountState) => void,
 ): Program {
   return learnersProgram(learner, (node): Handlers => {
     let { account = "untouched", own = null }: Saved = Object(copyFromLearner(node.saved, "state"));
@@ -63,7 +61,7 @@ export function transferProgram(
     function change(state: AccountState): void {
       account = state;
       save(own);
-      onChange?.(node.id, state);
+      onChange(node.id, state);
     }
     const calls: Account = {
       prepare() {
@@ -84,50 +82,61 @@ export function transferProgram(
   });
 }
 
-/** The account is shown on the panel, and not as a part of what the learner has saved. */
-export const transferLooks: Looks = {
-  savedOf: (saved) => Object(saved).own ?? null,
-  panelOf(world, id) {
-    const { account = "untouched", own = null }: Saved = Object(world.savedBy(id));
-    if (id === coordinatorId) return { role: { text: "coordinator" }, ...savedLines(own) };
-    return { role: { text: "shard" }, ...lined(account) };
-  },
-};
-
 /** The rules of a run that is played by hand. */
-export function transferRules(learner: Learner, play: Play): Rules {
-  const { watch, ...rules } = transferRunRules(learner, play, narratorOfTrace(learner));
-  return { ...rules, judge: watch, allowsRepeats: true };
+export function transferRules(learner: Learner, play: Setup): Rules {
+  return { ...transferRunRules(learner, play, narratorOfTrace(learner), true), allowsRepeats: true };
 }
 
-/** The rules of a random run. `given` lists the shards whose accounts refuse. */
-export function transferRunRules(learner: Learner, { ids, given }: Pick<Play, "ids" | "given">, narrate?: Narrate) {
+/** The rules of any run. `given` lists the shards whose accounts refuse. */
+export function transferRunRules(
+  learner: Learner,
+  { ids, given }: Setup,
+  narrate: Narrate | undefined,
+  hasFaults: boolean,
+): RunRules {
+  const refusing = Array.isArray(given) ? given : [];
   const accounts = new Map<string, AccountState>(ids.slice(1).map((id) => [id, "untouched"]));
-  const program = transferProgram(learner, Array.isArray(given) ? given : [], (id, state) => {
-    accounts.set(id, state);
-    narrate?.({ text: `${id} ${deeds[state]}.`, place: learner.lineOf() });
+  let split: string | null = null;
+  let latest: BegunTurn | undefined;
+  const program = transferProgram(learner, refusing, (id, state) => {
+    split ??= splitOf(accounts.set(id, state));
+    narrate?.({ text: `${id} ${deeds[state]} when ${causeOf(latest)}.`, place: learner.lineOf() });
   });
   return {
-    ...transferLooks,
     start: hostOf(program),
+    onTurn(turn) {
+      latest = turn;
+    },
+    // The account is shown on the panel, and not as a part of what the learner has saved.
+    savedOf: (saved) => Object(saved).own ?? null,
+    panelOf(world, id) {
+      const { account = "untouched", own = null }: Saved = Object(world.savedBy(id));
+      if (id === coordinatorId) return { role: { text: "coordinator" }, ...savedLines(own) };
+      return { role: { text: "shard" }, ...lined(account) };
+    },
     requestsAt: (node, { calls }) =>
       node === coordinatorId && calls.length === 0 ? [{ label: "begin the transfer", body: transferRequest }] : [],
-    watch: () => splitOf(accounts),
-    judge: () => unfinishedOf(accounts, false),
-  } satisfies RunRules;
+    judge: () => split,
+    judgeEnd: () => unfinishedOf(accounts, !hasFaults && refusing.length === 0),
+  };
+}
+
+function causeOf(turn: BegunTurn | undefined): string {
+  if (turn === undefined || turn.isFirst) return "it starts";
+  return turn.message === null ? "a timer ends" : `it receives "${turn.message.body.type}" from ${turn.message.src}`;
 }
 
 type Accounts = ReadonlyMap<string, AccountState>;
 
 /** What no later step can repair, or `null`. */
-export function splitOf(accounts: Accounts): string | null {
+function splitOf(accounts: Accounts): string | null {
   const [committed, failed] = [shardWith(accounts, "committed"), shardWith(accounts, "aborted", "refused")];
   if (committed === undefined || failed === undefined) return null;
   return `Only a part of the transfer has happened: ${committed} has committed, but ${failed} has ${accounts.get(failed)}.`;
 }
 
 /** What is wrong if the accounts stay as they are, or `null`. */
-export function unfinishedOf(accounts: Accounts, mustCommit: boolean): Problem | null {
+function unfinishedOf(accounts: Accounts, mustCommit: boolean): Problem | null {
   const locked = shardWith(accounts, "locked");
   if (locked !== undefined)
     return {
