@@ -14,6 +14,7 @@ const parts = [
   "clients",
   "reports",
   "values",
+  "messages",
   "link",
   "virtual-time",
   "real-time",

@@ -68,11 +68,14 @@ export function buildGo(sources: readonly string[], { boards, isForeign = false 
   const file = join(buildFolder, target === null ? name + executableEnding() : `${name}-${target.GOARCH}`);
   const flags = [...(detectsRaces ? raceFlags : []), "-buildvcs=false", "-ldflags=-w"];
   // Boards keep real time, in which the scheduler does nothing.
-  if (boards !== undefined || !buildWithScheduler({ go, inputs, flags, variables, buildFolder }, file)) {
+  const hasScheduler = boards === undefined && buildWithScheduler({ go, inputs, flags, variables, buildFolder }, file);
+  if (!hasScheduler) {
     const { isOk, lines } = go.run(["build", ...flags, "-o", file, ...inputs], { variables });
     if (!isOk) throw new BuildFailure(basename(first), compilerLines(lines));
   }
-  return { file, environment: detectsRaces ? { GORACE: "halt_on_error=1" } : {} };
+  // The library uses one processor anyway, so Go need not start threads for more.
+  const processors = hasScheduler && { GOMAXPROCS: "1" };
+  return { file, environment: { ...processors, ...(detectsRaces && { GORACE: "halt_on_error=1" }) } };
 }
 
 /** The files of the package in a folder, without its tests. */

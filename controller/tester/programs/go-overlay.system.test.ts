@@ -1,7 +1,7 @@
 /** Programs in Go with the scheduler: their gaps show, and correct ones pass. */
 
 import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { afterAll, describe, expect, test } from "vitest";
 import { root } from "../../../test/documents.ts";
@@ -80,6 +80,11 @@ describe.skipIf(lacksRecentGo())("a program in Go", { timeout: 600_000 }, () => 
     expect(execFileSync("gofmt", ["-l", folder], { encoding: "utf8" })).toBe("");
     for (const part of ["library", "rewriter"])
       execFileSync("go", ["vet", ...readdirSync(join(folder, part))], { cwd: join(folder, part) });
+  });
+
+  test("given messages with awkward texts and values, then the library reads and writes them as Go's own JSON does", () => {
+    const cwd = project({ "main.go": readFileSync(new URL("messages.fixture.go", import.meta.url), "utf8") });
+    expect(execFileSync("go", ["run", "main.go", "adrift-rpc.go"], { cwd, encoding: "utf8" })).toBe("180 messages\n");
   });
 
   test("given a role that is checked before an Unlock, then the run fails, and the report names the line of the next Lock", async () => {

@@ -19,6 +19,7 @@ import (
 	"hash/fnv"
 	"hash/maphash"
 	"io"
+	"iter"
 	"math"
 	"math/rand"
 	"os"
@@ -56,7 +57,7 @@ type Node struct {
 
 	mu        sync.Mutex
 	outbox    []outgoing
-	reports   []any
+	reports   []json.RawMessage
 	reported  raftState
 	isRoleNew bool // whether the role or the term has changed since takeChange
 	saved     json.RawMessage
@@ -69,26 +70,6 @@ type Node struct {
 type outgoing struct {
 	dest string
 	body any
-}
-
-type incoming struct {
-	Src        string  `json:"src"`
-	At         int64   `json:"at"`
-	DelayMsMax int64   `json:"delay_max"` // how long a goroutine may be delayed in this turn
-	PollMs     int64   `json:"poll"`      // how late the next turn may be
-	Body       rpcBody `json:"body"`
-}
-
-// rpcBody is the body of a call, of its reply, or of an error.
-type rpcBody struct {
-	Type      string          `json:"type"`
-	MsgID     int64           `json:"msg_id,omitempty"`
-	InReplyTo int64           `json:"in_reply_to,omitempty"`
-	Args      json.RawMessage `json:"args,omitempty"`
-	Reply     json.RawMessage `json:"reply,omitempty"`
-	Gobs      gobsByPath      `json:"gobs,omitempty"`
-	Code      int             `json:"code,omitempty"`
-	Text      string          `json:"text,omitempty"`
 }
 
 // Run calls start once the node knows its name, also after a crash, and never returns. The node receives messages when start has
@@ -110,7 +91,7 @@ func Run(start func(node *Node)) {
 // newNode waits for the message "init". Under Maelstrom, a faster peer's call may come before it, and is lost.
 func newNode(link stdio) (*Node, incoming) {
 	line, first := link.receive()
-	for first.Body.Type != "init" {
+	for first.body.kind != "init" {
 		line, first = link.receive()
 	}
 	var init struct {
@@ -243,8 +224,8 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
 		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
 	}
-	body := rpcBody{Type: method}
-	body.Args, body.Gobs = n.encode(args)
+	body := rpcBody{kind: method}
+	body.args, body.gobs = n.encode(args)
 	checkArguments := watchArguments(method, args)
 	call := &pendingCall{body: body, reply: n.newMailbox()}
 	n.mu.Lock()
@@ -257,12 +238,11 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	if len(line) == 0 {
 		return ErrNoReply
 	}
-	var answer incoming
-	mustDecode(line, &answer)
-	if answer.Body.Type == "error" {
-		return errors.New(answer.Body.Text)
+	answer := jsonText(line).message().body
+	if answer.kind == "error" {
+		return errors.New(answer.text)
 	}
-	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
+	decodeWithGobs(answer.reply, answer.gobs, reply)
 	return nil
 }
 
@@ -282,7 +262,7 @@ func watchArguments(method string, args any) (check func()) {
 func (n *Node) leaving(messages []outgoing) []outgoing {
 	argsOf := func(message outgoing) []byte {
 		if call, isCall := message.body.(*pendingCall); isCall {
-			return call.body.Args
+			return call.body.args
 		}
 		return nil
 	}
@@ -299,8 +279,8 @@ func (n *Node) leaving(messages []outgoing) []outgoing {
 				n.calls[call.key] = call
 			}
 			body := call.body
-			body.MsgID = call.key.id
-			messages[at].body = body
+			body.id = call.key.id
+			messages[at].body = body.encoded()
 		}
 	}
 	return messages
@@ -309,7 +289,7 @@ func (n *Node) leaving(messages []outgoing) []outgoing {
 // receiveReply drops a reply that is repeated or too late.
 func (n *Node) receiveReply(message incoming, line []byte) {
 	n.mu.Lock()
-	call := n.calls[callKey{message.Src, message.Body.InReplyTo}]
+	call := n.calls[callKey{message.src, message.body.inReplyTo}]
 	n.mu.Unlock()
 	if call != nil {
 		n.finishCall(call, line)
@@ -332,36 +312,34 @@ func (n *Node) finishCall(call *pendingCall, line []byte) {
 // handle answers a peer's call or a client's request.
 func (n *Node) handle(line []byte) {
 	defer finishedHandlers.Add(1)
-	var message incoming
-	mustDecode(line, &message)
-	method := message.Body.Type
-	answer := rpcBody{Type: "error", InReplyTo: message.Body.MsgID}
+	message := jsonText(line).message()
+	method := message.body.kind
+	answer := rpcBody{kind: "error", inReplyTo: message.body.id}
 	handler, isKnown := n.handlers[method]
-	switch isCall := slices.Contains(n.IDs, message.Src); {
+	switch isCall := slices.Contains(n.IDs, message.src); {
 	case !isCall && n.serve != nil:
-		var request Request
-		mustDecode(line, &request)
+		request := jsonText(line).request()
 		n.Answer(request, n.serve(request))
 		return
 	case !isCall || !isKnown:
-		answer.Code, answer.Text = NotSupported, fmt.Sprintf("%s has no handler for %q.", n.ID, method)
-		fmt.Fprintln(os.Stderr, answer.Text)
+		answer.code, answer.text = NotSupported, fmt.Sprintf("%s has no handler for %q.", n.ID, method)
+		fmt.Fprintln(os.Stderr, answer.text)
 	default:
 		args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
-		decodeWithGobs(message.Body.Args, message.Body.Gobs, args.Interface())
+		decodeWithGobs(message.body.args, message.body.gobs, args.Interface())
 		results := handler.Call([]reflect.Value{args.Elem(), reply})
 		if len(results) == 1 && !results[0].IsNil() {
-			answer.Code, answer.Text = unknownOutcome, fmt.Sprint(results[0])
+			answer.code, answer.text = unknownOutcome, fmt.Sprint(results[0])
 		} else {
-			answer.Type = method + "_ok"
-			answer.Reply, answer.Gobs = n.encode(reply.Interface())
+			answer.kind = method + "_ok"
+			answer.reply, answer.gobs = n.encode(reply.Interface())
 		}
 		if !n.isVirtual && n.hasBench {
 			// At once, because another call could soon raise the term, and so hide a vote.
 			n.observeRaft()
 		}
 	}
-	n.send(message.Src, answer)
+	n.send(message.src, answer.encoded())
 }
 
 // ---- The requests of clients, and a key-value store for them. ----
@@ -428,12 +406,11 @@ func (n *Node) ServeStore(submit func(command string) bool) (apply func(command 
 		return nil
 	})
 	return func(command string) {
-		var request Request
 		// A leader may append entries of its own.
 		if !strings.HasPrefix(command, requestPrefix) {
 			return
 		}
-		mustDecode([]byte(command), &request)
+		request := jsonText(command).request()
 		mu.Lock()
 		defer mu.Unlock()
 		if reply := store.Execute(request); waiting[request] {
@@ -467,16 +444,11 @@ func (store Store) Execute(request Request) Reply {
 // requestPrefix begins the JSON of each request.
 const requestPrefix = `{"src":`
 
-type wireRequest struct {
-	Src  string          `json:"src"`
-	Body json.RawMessage `json:"body"`
-}
-
 // Decode fills a struct with the fields of the request's body, for workloads other than lin-kv.
 func (request Request) Decode(body any) {
-	var wire wireRequest
-	mustDecode([]byte(request.text), &wire)
-	mustDecode(wire.Body, body)
+	var message struct{ Body json.RawMessage }
+	mustDecode([]byte(request.text), &message)
+	mustDecode(message.Body, body)
 }
 
 // MarshalJSON returns the request as the client has sent it.
@@ -490,21 +462,42 @@ func (request *Request) GobDecode(encoded []byte) error { return request.Unmarsh
 
 // UnmarshalJSON reads a client's message.
 func (request *Request) UnmarshalJSON(encoded []byte) error {
-	var wire *wireRequest
-	if err := json.Unmarshal(encoded, &wire); err != nil || wire == nil {
-		*request = Request{}
-		return err
-	}
-	var body struct {
-		ID                   int64 `json:"msg_id"`
-		Type                 string
-		Key, Value, From, To int
-	}
-	// In other workloads, these fields may have other types, and then stay 0.
-	_ = json.Unmarshal(wire.Body, &body)
-	text := requestPrefix + strconv.Quote(wire.Src) + `,"body":` + string(wire.Body) + "}"
-	*request = Request{wire.Src, body.ID, body.Type, body.Key, body.Value, body.From, body.To, text}
+	*request = jsonText(encoded).request()
 	return nil
+}
+
+// request leaves a field 0 if it has another type, as in other workloads. It returns the zero value for null.
+func (message jsonText) request() (request Request) {
+	var body jsonText
+	for name, value := range message.fields() {
+		switch string(name) {
+		case "src":
+			request.Client = value.text()
+		case "body":
+			body = value
+		}
+	}
+	if body == nil {
+		return Request{}
+	}
+	for name, value := range body.fields() {
+		switch string(name) {
+		case "msg_id":
+			request.ID = value.number()
+		case "type":
+			request.Type = value.text()
+		case "key":
+			request.Key = int(value.number())
+		case "value":
+			request.Value = int(value.number())
+		case "from":
+			request.From = int(value.number())
+		case "to":
+			request.To = int(value.number())
+		}
+	}
+	request.text = string(appendJSONText([]byte(requestPrefix), request.Client)) + `,"body":` + string(body) + "}"
+	return request
 }
 
 // ---- Raft's reports. ----
@@ -527,10 +520,6 @@ type raftState struct {
 type reportedEntry struct {
 	term    int64
 	command string // the JSON of a request, or empty
-}
-
-func (entry reportedEntry) MarshalJSON() ([]byte, error) {
-	return fmt.Appendf(nil, `{"term":%d,"command":%s}`, entry.term, cmp.Or(entry.command, "null")), nil
 }
 
 // Watch calls report under the lock, before any message leaves and whenever the node has come to rest. So no change goes unreported.
@@ -582,27 +571,35 @@ func (n *Node) takeChange() (isRoleNew bool) {
 }
 
 // changesSince returns the bodies of the reports.
-func (now raftState) changesSince(before raftState) (reports []any) {
-	type body = map[string]any
+func (now raftState) changesSince(before raftState) (reports []json.RawMessage) {
+	add := func(format string, values ...any) { reports = append(reports, fmt.Appendf(nil, format, values...)) }
 	if now.role != before.role || now.term != before.term {
-		reports = append(reports, body{"type": "raft_role", "role": now.role, "term": now.term})
+		add(`{"type":"raft_role","role":%s,"term":%d}`, appendJSONText(nil, now.role), now.term)
 	}
 	if now.votedFor != "" && (now.votedFor != before.votedFor || now.term != before.term) {
-		reports = append(reports, body{"type": "raft_vote", "term": now.term, "for": now.votedFor})
+		add(`{"type":"raft_vote","term":%d,"for":%s}`, now.term, appendJSONText(nil, now.votedFor))
 	}
 	same := 0
 	for same < min(len(now.log), len(before.log)) && now.log[same] == before.log[same] {
 		same++
 	}
 	if now.snapshotIndex != before.snapshotIndex || now.snapshotTerm != before.snapshotTerm {
-		reports = append(reports, body{"type": "raft_snapshot", "index": now.snapshotIndex, "term": now.snapshotTerm, "entries": now.log})
+		add(`{"type":"raft_snapshot","index":%d,"term":%d,"entries":[%s]}`, now.snapshotIndex, now.snapshotTerm, listOfEntries(now.log))
 	} else if same < max(len(now.log), len(before.log)) || !before.isKnown {
-		reports = append(reports, body{"type": "raft_log", "from": now.snapshotIndex + same + 1, "entries": now.log[same:]})
+		add(`{"type":"raft_log","from":%d,"entries":[%s]}`, now.snapshotIndex+same+1, listOfEntries(now.log[same:]))
 	}
 	if now.commitIndex != before.commitIndex {
-		reports = append(reports, body{"type": "raft_commit", "index": now.commitIndex})
+		add(`{"type":"raft_commit","index":%d}`, now.commitIndex)
 	}
 	return reports
+}
+
+func listOfEntries(entries []reportedEntry) string {
+	objects := make([]string, len(entries))
+	for at, entry := range entries {
+		objects[at] = fmt.Sprintf(`{"term":%d,"command":%s}`, entry.term, cmp.Or(entry.command, "null"))
+	}
+	return strings.Join(objects, ",")
 }
 
 func entriesOf(log any) []reportedEntry {
@@ -844,6 +841,175 @@ func mustDecode(encoded []byte, value any) {
 	}
 }
 
+// ---- The JSON around the program's values. encoding/json would read each message several times, and the race detector makes that slow. ----
+
+// jsonText is valid JSON.
+type jsonText []byte
+
+type incoming struct {
+	src        string
+	atMs       int64
+	delayMsMax int64 // how long a goroutine may be delayed in this turn
+	pollMs     int64 // how late the next turn may be
+	body       rpcBody
+}
+
+// rpcBody is the body of a call, of its reply, or of an error.
+type rpcBody struct {
+	kind          string
+	id, inReplyTo int64
+	args, reply   []byte // JSON
+	gobs          gobsByPath
+	code          int64
+	text          string
+}
+
+// message leaves a field empty if a client's request uses its name for another type.
+func (line jsonText) message() (message incoming) {
+	for name, value := range line.fields() {
+		switch string(name) {
+		case "src":
+			message.src = value.text()
+		case "at":
+			message.atMs = value.number()
+		case "delay_max":
+			message.delayMsMax = value.number()
+		case "poll":
+			message.pollMs = value.number()
+		case "body":
+			message.body = value.body()
+		}
+	}
+	return message
+}
+
+func (object jsonText) body() (body rpcBody) {
+	for name, value := range object.fields() {
+		switch string(name) {
+		case "type":
+			body.kind = value.text()
+		case "msg_id":
+			body.id = value.number()
+		case "in_reply_to":
+			body.inReplyTo = value.number()
+		case "args":
+			body.args = value
+		case "reply":
+			body.reply = value
+		case "gobs":
+			var gobs gobsByPath
+			_ = json.Unmarshal(value, &gobs)
+			body.gobs = gobs
+		case "text":
+			body.text = value.text()
+		}
+	}
+	return body
+}
+
+// encoded returns the JSON of a body.
+func (body rpcBody) encoded() json.RawMessage {
+	const usualExtra = 100
+	object := make([]byte, 0, len(body.args)+len(body.reply)+usualExtra)
+	object = appendJSONText(append(object, `{"type":`...), body.kind)
+	if body.id != 0 {
+		object = strconv.AppendInt(append(object, `,"msg_id":`...), body.id, 10)
+	}
+	if body.inReplyTo != 0 {
+		object = strconv.AppendInt(append(object, `,"in_reply_to":`...), body.inReplyTo, 10)
+	}
+	if body.args != nil {
+		object = append(append(object, `,"args":`...), body.args...)
+	}
+	if body.reply != nil {
+		object = append(append(object, `,"reply":`...), body.reply...)
+	}
+	if body.gobs != nil {
+		object = append(append(object, `,"gobs":`...), mustEncode(body.gobs)...)
+	}
+	if body.code != 0 {
+		object = fmt.Appendf(object, `,"code":%d,"text":%s`, body.code, mustEncode(body.text))
+	}
+	return append(object, '}')
+}
+
+// fields yields the name of each field of an object, and the JSON of its value.
+func (object jsonText) fields() iter.Seq2[jsonText, jsonText] {
+	return func(yield func(name, value jsonText) bool) {
+		for at := bytes.IndexByte(object, '{'); at >= 0 && at < len(object) && object[at] != '}'; {
+			colon := object.endOfValue(at + 1)
+			if colon == len(object) || object[colon] != ':' {
+				return
+			}
+			end := object.endOfValue(colon + 1)
+			if !yield(object[at+1:colon].trimmed('"'), object[colon+1:end].trimmed(' ')) {
+				return
+			}
+			at = end
+		}
+	}
+}
+
+// endOfValue returns the position of the colon, comma or bracket that follows the value at a position.
+//
+//go:norace
+func (encoded jsonText) endOfValue(at int) int {
+	for depth, isInText := 0, false; at < len(encoded); at++ {
+		switch sign := encoded[at]; {
+		case sign == '\\':
+			at++
+		case sign == '"':
+			isInText = !isInText
+		case isInText:
+		case sign == '{' || sign == '[':
+			depth++
+		case depth == 0 && (sign == ':' || sign == ',' || sign == '}' || sign == ']'):
+			return at
+		case sign == '}' || sign == ']':
+			depth--
+		}
+	}
+	return len(encoded)
+}
+
+// trimmed removes white space and one other sign from both ends.
+//
+//go:norace
+func (text jsonText) trimmed(other byte) jsonText {
+	for len(text) > 0 && (text[0] <= ' ' || text[0] == other) {
+		text = text[1:]
+	}
+	for len(text) > 0 && (text[len(text)-1] <= ' ' || text[len(text)-1] == other) {
+		text = text[:len(text)-1]
+	}
+	return text
+}
+
+// number returns 0 for all but a whole number.
+func (value jsonText) number() int64 {
+	if number, err := strconv.ParseInt(string(value), 10, 64); err == nil {
+		return number
+	}
+	return 0
+}
+
+// text returns "" for all but a string.
+func (value jsonText) text() string {
+	if len(value) >= 2 && value[0] == '"' && bytes.IndexByte(value, '\\') < 0 {
+		return string(value[1 : len(value)-1])
+	}
+	var text string
+	_ = json.Unmarshal(value, &text)
+	return text
+}
+
+func appendJSONText(encoded []byte, text string) []byte {
+	if strings.ContainsFunc(text, func(sign rune) bool { return sign < ' ' || sign == '"' || sign == '\\' }) {
+		return append(encoded, mustEncode(text)...)
+	}
+	return append(append(append(encoded, '"'), text...), '"')
+}
+
 // ---- The link to the bench. ----
 
 // stdio is the link to the bench: one message on each line.
@@ -852,44 +1018,26 @@ type stdio struct {
 	output io.Writer
 }
 
-var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},`)
-
 // receive ends the process when its input ends.
 func (link stdio) receive() ([]byte, incoming) {
 	line, err := link.input.ReadBytes('\n')
 	if err != nil {
 		os.Exit(0)
 	}
-	var message incoming
-	// Most lines are wakes, and the race detector makes JSON slow.
-	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
-		at, delayMsMax, pollMs := numberAfter(rest, `"at":`), numberAfter(rest, `"delay_max":`), numberAfter(rest, `"poll":`)
-		return line, incoming{Src: "bench", At: at, DelayMsMax: delayMsMax, PollMs: pollMs}
-	}
-	// A client's request may use the name of one of these fields for another type.
-	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
-		panic(err)
-	}
-	return line, message
-}
-
-// numberAfter returns 0 if the name is missing.
-func numberAfter(fields []byte, name string) (number int64) {
-	_, rest, _ := bytes.Cut(fields, []byte(name))
-	for ; len(rest) > 0 && '0' <= rest[0] && rest[0] <= '9'; rest = rest[1:] {
-		number = 10*number + int64(rest[0]-'0')
-	}
-	return number
+	return line, jsonText(line).message()
 }
 
 func (link stdio) write(src string, messages ...outgoing) {
-	var lines []byte
+	const usualLength = 256
+	lines := make([]byte, 0, len(messages)*usualLength)
 	for _, message := range messages {
 		body, isEncoded := message.body.(json.RawMessage)
 		if !isEncoded {
 			body = mustEncode(message.body)
 		}
-		lines = append(lines, `{"src":`+strconv.Quote(src)+`,"dest":`+strconv.Quote(message.dest)+`,"body":`+string(body)+"}\n"...)
+		lines = appendJSONText(append(lines, `{"src":`...), src)
+		lines = appendJSONText(append(lines, `,"dest":`...), message.dest)
+		lines = append(append(append(lines, `,"body":`...), body...), "}\n"...)
 	}
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
@@ -967,7 +1115,7 @@ func (box *mailbox) take() []byte {
 var libraryName = "adrift-rpc.go"
 
 func initAnswer(init incoming) map[string]any {
-	return map[string]any{"type": "init_ok", "in_reply_to": init.Body.MsgID, "library": libraryName}
+	return map[string]any{"type": "init_ok", "in_reply_to": init.body.id, "library": libraryName}
 }
 
 // ---- Virtual time: the node acts in turns. ----
@@ -1006,7 +1154,7 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer := initAnswer(first)
 	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
-	link.write(n.ID, outgoing{first.Src, answer})
+	link.write(n.ID, outgoing{first.src, answer})
 	go watchTurns(link, n.ID)
 	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
 	link.input.Reset(adriftScheduler.Direct(os.Stdin))
@@ -1042,24 +1190,24 @@ func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
 	// Every bubble's clock begins at the same instant, which stands for the start of the run. Machines differ by a few nanoseconds,
 	// and a process takes up to a millisecond to start, so a seed from the clock differs between nodes and between runs.
 	origin := time.Now().Add(time.Duration(slices.Index(t.IDs, t.ID)))
-	clockAt := func(message incoming) time.Time { return origin.Add(time.Duration(message.At) * time.Millisecond) }
+	clockAt := func(message incoming) time.Time { return origin.Add(time.Duration(message.atMs) * time.Millisecond) }
 	time.Sleep(time.Until(clockAt(first)) + time.Duration(1+t.seed%999)*time.Microsecond)
 	adriftScheduler.Begin(t.seed)
 	t.startProgram(start)
 	t.settle()
 	for message := first; ; {
-		link.write(t.ID, t.endTurn(message.At+max(message.PollMs, wakeEvery.Milliseconds()))...)
+		link.write(t.ID, t.endTurn(message.atMs+max(message.pollMs, wakeEvery.Milliseconds()))...)
 		turnPhases.Add(1)
 		var line []byte
 		line, message = link.receive()
 		turnPhases.Add(1)
 
-		t.beginTurn(message.DelayMsMax)
+		t.beginTurn(message.delayMsMax)
 		if elapsed := time.Until(clockAt(message)); elapsed > 0 {
 			time.Sleep(elapsed)
 			t.settle()
 		}
-		if message.Src != "bench" {
+		if message.src != "bench" {
 			t.deliver(message, line)
 			t.settle()
 		}
@@ -1107,7 +1255,7 @@ func (t *turnTaker) beginTurn(delayMsMax int64) {
 }
 
 func (t *turnTaker) deliver(message incoming, line []byte) {
-	if message.Body.InReplyTo != 0 {
+	if message.body.inReplyTo != 0 {
 		t.receiveReply(message, line)
 	} else {
 		t.handling.put(line)
@@ -1181,10 +1329,10 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	}
 	n.hasOutput = make(chan struct{}, 1)
 	start(n)
-	link.write(n.ID, outgoing{first.Src, initAnswer(first)})
+	link.write(n.ID, outgoing{first.src, initAnswer(first)})
 	go n.keepWriting(link)
 	for {
-		if line, message := link.receive(); message.Body.InReplyTo != 0 {
+		if line, message := link.receive(); message.body.inReplyTo != 0 {
 			n.receiveReply(message, line)
 		} else {
 			go n.handle(line)

@@ -133,7 +133,7 @@ func (s *service) applyCommand(raft courseRaft, message applyMessage) {
 	}
 	var request Request
 	if isRequest {
-		mustDecode([]byte(command), &request)
+		request = jsonText(command).request()
 	}
 	s.node.send("bench", Reply{"type": "raft_apply", "index": index, "command": request})
 	if index != s.state.Index+1 {

@@ -48,8 +48,8 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	if reflect.ValueOf(reply).Kind() != reflect.Pointer {
 		panic(fmt.Sprintf("the reply of %s is a %T, but must be a pointer: write &reply", method, reply))
 	}
-	body := rpcBody{Type: method}
-	body.Args, body.Gobs = n.encode(args)
+	body := rpcBody{kind: method}
+	body.args, body.gobs = n.encode(args)
 	checkArguments := watchArguments(method, args)
 	call := &pendingCall{body: body, reply: n.newMailbox()}
 	n.mu.Lock()
@@ -62,12 +62,11 @@ func (n *Node) Call(peer, method string, args, reply any) error {
 	if len(line) == 0 {
 		return ErrNoReply
 	}
-	var answer incoming
-	mustDecode(line, &answer)
-	if answer.Body.Type == "error" {
-		return errors.New(answer.Body.Text)
+	answer := jsonText(line).message().body
+	if answer.kind == "error" {
+		return errors.New(answer.text)
 	}
-	decodeWithGobs(answer.Body.Reply, answer.Body.Gobs, reply)
+	decodeWithGobs(answer.reply, answer.gobs, reply)
 	return nil
 }
 
@@ -87,7 +86,7 @@ func watchArguments(method string, args any) (check func()) {
 func (n *Node) leaving(messages []outgoing) []outgoing {
 	argsOf := func(message outgoing) []byte {
 		if call, isCall := message.body.(*pendingCall); isCall {
-			return call.body.Args
+			return call.body.args
 		}
 		return nil
 	}
@@ -104,8 +103,8 @@ func (n *Node) leaving(messages []outgoing) []outgoing {
 				n.calls[call.key] = call
 			}
 			body := call.body
-			body.MsgID = call.key.id
-			messages[at].body = body
+			body.id = call.key.id
+			messages[at].body = body.encoded()
 		}
 	}
 	return messages
@@ -114,7 +113,7 @@ func (n *Node) leaving(messages []outgoing) []outgoing {
 // receiveReply drops a reply that is repeated or too late.
 func (n *Node) receiveReply(message incoming, line []byte) {
 	n.mu.Lock()
-	call := n.calls[callKey{message.Src, message.Body.InReplyTo}]
+	call := n.calls[callKey{message.src, message.body.inReplyTo}]
 	n.mu.Unlock()
 	if call != nil {
 		n.finishCall(call, line)
@@ -137,34 +136,32 @@ func (n *Node) finishCall(call *pendingCall, line []byte) {
 // handle answers a peer's call or a client's request.
 func (n *Node) handle(line []byte) {
 	defer finishedHandlers.Add(1)
-	var message incoming
-	mustDecode(line, &message)
-	method := message.Body.Type
-	answer := rpcBody{Type: "error", InReplyTo: message.Body.MsgID}
+	message := jsonText(line).message()
+	method := message.body.kind
+	answer := rpcBody{kind: "error", inReplyTo: message.body.id}
 	handler, isKnown := n.handlers[method]
-	switch isCall := slices.Contains(n.IDs, message.Src); {
+	switch isCall := slices.Contains(n.IDs, message.src); {
 	case !isCall && n.serve != nil:
-		var request Request
-		mustDecode(line, &request)
+		request := jsonText(line).request()
 		n.Answer(request, n.serve(request))
 		return
 	case !isCall || !isKnown:
-		answer.Code, answer.Text = NotSupported, fmt.Sprintf("%s has no handler for %q.", n.ID, method)
-		fmt.Fprintln(os.Stderr, answer.Text)
+		answer.code, answer.text = NotSupported, fmt.Sprintf("%s has no handler for %q.", n.ID, method)
+		fmt.Fprintln(os.Stderr, answer.text)
 	default:
 		args, reply := reflect.New(handler.Type().In(0)), reflect.New(handler.Type().In(1).Elem())
-		decodeWithGobs(message.Body.Args, message.Body.Gobs, args.Interface())
+		decodeWithGobs(message.body.args, message.body.gobs, args.Interface())
 		results := handler.Call([]reflect.Value{args.Elem(), reply})
 		if len(results) == 1 && !results[0].IsNil() {
-			answer.Code, answer.Text = unknownOutcome, fmt.Sprint(results[0])
+			answer.code, answer.text = unknownOutcome, fmt.Sprint(results[0])
 		} else {
-			answer.Type = method + "_ok"
-			answer.Reply, answer.Gobs = n.encode(reply.Interface())
+			answer.kind = method + "_ok"
+			answer.reply, answer.gobs = n.encode(reply.Interface())
 		}
 		if !n.isVirtual && n.hasBench {
 			// At once, because another call could soon raise the term, and so hide a vote.
 			n.observeRaft()
 		}
 	}
-	n.send(message.Src, answer)
+	n.send(message.src, answer.encoded())
 }

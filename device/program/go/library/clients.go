@@ -6,7 +6,6 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
-	"strconv"
 	"strings"
 	"sync"
 )
@@ -73,12 +72,11 @@ func (n *Node) ServeStore(submit func(command string) bool) (apply func(command 
 		return nil
 	})
 	return func(command string) {
-		var request Request
 		// A leader may append entries of its own.
 		if !strings.HasPrefix(command, requestPrefix) {
 			return
 		}
-		mustDecode([]byte(command), &request)
+		request := jsonText(command).request()
 		mu.Lock()
 		defer mu.Unlock()
 		if reply := store.Execute(request); waiting[request] {
@@ -112,16 +110,11 @@ func (store Store) Execute(request Request) Reply {
 // requestPrefix begins the JSON of each request.
 const requestPrefix = `{"src":`
 
-type wireRequest struct {
-	Src  string          `json:"src"`
-	Body json.RawMessage `json:"body"`
-}
-
 // Decode fills a struct with the fields of the request's body, for workloads other than lin-kv.
 func (request Request) Decode(body any) {
-	var wire wireRequest
-	mustDecode([]byte(request.text), &wire)
-	mustDecode(wire.Body, body)
+	var message struct{ Body json.RawMessage }
+	mustDecode([]byte(request.text), &message)
+	mustDecode(message.Body, body)
 }
 
 // MarshalJSON returns the request as the client has sent it.
@@ -135,19 +128,40 @@ func (request *Request) GobDecode(encoded []byte) error { return request.Unmarsh
 
 // UnmarshalJSON reads a client's message.
 func (request *Request) UnmarshalJSON(encoded []byte) error {
-	var wire *wireRequest
-	if err := json.Unmarshal(encoded, &wire); err != nil || wire == nil {
-		*request = Request{}
-		return err
-	}
-	var body struct {
-		ID                   int64 `json:"msg_id"`
-		Type                 string
-		Key, Value, From, To int
-	}
-	// In other workloads, these fields may have other types, and then stay 0.
-	_ = json.Unmarshal(wire.Body, &body)
-	text := requestPrefix + strconv.Quote(wire.Src) + `,"body":` + string(wire.Body) + "}"
-	*request = Request{wire.Src, body.ID, body.Type, body.Key, body.Value, body.From, body.To, text}
+	*request = jsonText(encoded).request()
 	return nil
+}
+
+// request leaves a field 0 if it has another type, as in other workloads. It returns the zero value for null.
+func (message jsonText) request() (request Request) {
+	var body jsonText
+	for name, value := range message.fields() {
+		switch string(name) {
+		case "src":
+			request.Client = value.text()
+		case "body":
+			body = value
+		}
+	}
+	if body == nil {
+		return Request{}
+	}
+	for name, value := range body.fields() {
+		switch string(name) {
+		case "msg_id":
+			request.ID = value.number()
+		case "type":
+			request.Type = value.text()
+		case "key":
+			request.Key = int(value.number())
+		case "value":
+			request.Value = int(value.number())
+		case "from":
+			request.From = int(value.number())
+		case "to":
+			request.To = int(value.number())
+		}
+	}
+	request.text = string(appendJSONText([]byte(requestPrefix), request.Client)) + `,"body":` + string(body) + "}"
+	return request
 }

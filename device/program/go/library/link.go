@@ -4,12 +4,9 @@ package main
 
 import (
 	"bufio"
-	"bytes"
 	"encoding/json"
-	"errors"
 	"io"
 	"os"
-	"strconv"
 	"sync"
 )
 
@@ -19,44 +16,26 @@ type stdio struct {
 	output io.Writer
 }
 
-var fromBench, wakeBody = []byte(`{"src":"bench",`), []byte(`"body":{"type":"wake"},`)
-
 // receive ends the process when its input ends.
 func (link stdio) receive() ([]byte, incoming) {
 	line, err := link.input.ReadBytes('\n')
 	if err != nil {
 		os.Exit(0)
 	}
-	var message incoming
-	// Most lines are wakes, and the race detector makes JSON slow.
-	if _, rest, isWake := bytes.Cut(line, wakeBody); isWake && bytes.HasPrefix(line, fromBench) {
-		at, delayMsMax, pollMs := numberAfter(rest, `"at":`), numberAfter(rest, `"delay_max":`), numberAfter(rest, `"poll":`)
-		return line, incoming{Src: "bench", At: at, DelayMsMax: delayMsMax, PollMs: pollMs}
-	}
-	// A client's request may use the name of one of these fields for another type.
-	if err := json.Unmarshal(line, &message); err != nil && !errors.As(err, new(*json.UnmarshalTypeError)) {
-		panic(err)
-	}
-	return line, message
-}
-
-// numberAfter returns 0 if the name is missing.
-func numberAfter(fields []byte, name string) (number int64) {
-	_, rest, _ := bytes.Cut(fields, []byte(name))
-	for ; len(rest) > 0 && '0' <= rest[0] && rest[0] <= '9'; rest = rest[1:] {
-		number = 10*number + int64(rest[0]-'0')
-	}
-	return number
+	return line, jsonText(line).message()
 }
 
 func (link stdio) write(src string, messages ...outgoing) {
-	var lines []byte
+	const usualLength = 256
+	lines := make([]byte, 0, len(messages)*usualLength)
 	for _, message := range messages {
 		body, isEncoded := message.body.(json.RawMessage)
 		if !isEncoded {
 			body = mustEncode(message.body)
 		}
-		lines = append(lines, `{"src":`+strconv.Quote(src)+`,"dest":`+strconv.Quote(message.dest)+`,"body":`+string(body)+"}\n"...)
+		lines = appendJSONText(append(lines, `{"src":`...), src)
+		lines = appendJSONText(append(lines, `,"dest":`...), message.dest)
+		lines = append(append(append(lines, `,"body":`...), body...), "}\n"...)
 	}
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
@@ -134,5 +113,5 @@ func (box *mailbox) take() []byte {
 var libraryName = "adrift-rpc.go"
 
 func initAnswer(init incoming) map[string]any {
-	return map[string]any{"type": "init_ok", "in_reply_to": init.Body.MsgID, "library": libraryName}
+	return map[string]any{"type": "init_ok", "in_reply_to": init.body.id, "library": libraryName}
 }

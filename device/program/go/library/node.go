@@ -36,7 +36,7 @@ type Node struct {
 
 	mu        sync.Mutex
 	outbox    []outgoing
-	reports   []any
+	reports   []json.RawMessage
 	reported  raftState
 	isRoleNew bool // whether the role or the term has changed since takeChange
 	saved     json.RawMessage
@@ -49,26 +49,6 @@ type Node struct {
 type outgoing struct {
 	dest string
 	body any
-}
-
-type incoming struct {
-	Src        string  `json:"src"`
-	At         int64   `json:"at"`
-	DelayMsMax int64   `json:"delay_max"` // how long a goroutine may be delayed in this turn
-	PollMs     int64   `json:"poll"`      // how late the next turn may be
-	Body       rpcBody `json:"body"`
-}
-
-// rpcBody is the body of a call, of its reply, or of an error.
-type rpcBody struct {
-	Type      string          `json:"type"`
-	MsgID     int64           `json:"msg_id,omitempty"`
-	InReplyTo int64           `json:"in_reply_to,omitempty"`
-	Args      json.RawMessage `json:"args,omitempty"`
-	Reply     json.RawMessage `json:"reply,omitempty"`
-	Gobs      gobsByPath      `json:"gobs,omitempty"`
-	Code      int             `json:"code,omitempty"`
-	Text      string          `json:"text,omitempty"`
 }
 
 // Run calls start once the node knows its name, also after a crash, and never returns. The node receives messages when start has
@@ -90,7 +70,7 @@ func Run(start func(node *Node)) {
 // newNode waits for the message "init". Under Maelstrom, a faster peer's call may come before it, and is lost.
 func newNode(link stdio) (*Node, incoming) {
 	line, first := link.receive()
-	for first.Body.Type != "init" {
+	for first.body.kind != "init" {
 		line, first = link.receive()
 	}
 	var init struct {

@@ -13,10 +13,10 @@ func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	}
 	n.hasOutput = make(chan struct{}, 1)
 	start(n)
-	link.write(n.ID, outgoing{first.Src, initAnswer(first)})
+	link.write(n.ID, outgoing{first.src, initAnswer(first)})
 	go n.keepWriting(link)
 	for {
-		if line, message := link.receive(); message.Body.InReplyTo != 0 {
+		if line, message := link.receive(); message.body.inReplyTo != 0 {
 			n.receiveReply(message, line)
 		} else {
 			go n.handle(line)

@@ -4,6 +4,7 @@ package main
 
 import (
 	"cmp"
+	"encoding/json"
 	"fmt"
 	"reflect"
 	"strings"
@@ -28,10 +29,6 @@ type raftState struct {
 type reportedEntry struct {
 	term    int64
 	command string // the JSON of a request, or empty
-}
-
-func (entry reportedEntry) MarshalJSON() ([]byte, error) {
-	return fmt.Appendf(nil, `{"term":%d,"command":%s}`, entry.term, cmp.Or(entry.command, "null")), nil
 }
 
 // Watch calls report under the lock, before any message leaves and whenever the node has come to rest. So no change goes unreported.
@@ -83,27 +80,35 @@ func (n *Node) takeChange() (isRoleNew bool) {
 }
 
 // changesSince returns the bodies of the reports.
-func (now raftState) changesSince(before raftState) (reports []any) {
-	type body = map[string]any
+func (now raftState) changesSince(before raftState) (reports []json.RawMessage) {
+	add := func(format string, values ...any) { reports = append(reports, fmt.Appendf(nil, format, values...)) }
 	if now.role != before.role || now.term != before.term {
-		reports = append(reports, body{"type": "raft_role", "role": now.role, "term": now.term})
+		add(`{"type":"raft_role","role":%s,"term":%d}`, appendJSONText(nil, now.role), now.term)
 	}
 	if now.votedFor != "" && (now.votedFor != before.votedFor || now.term != before.term) {
-		reports = append(reports, body{"type": "raft_vote", "term": now.term, "for": now.votedFor})
+		add(`{"type":"raft_vote","term":%d,"for":%s}`, now.term, appendJSONText(nil, now.votedFor))
 	}
 	same := 0
 	for same < min(len(now.log), len(before.log)) && now.log[same] == before.log[same] {
 		same++
 	}
 	if now.snapshotIndex != before.snapshotIndex || now.snapshotTerm != before.snapshotTerm {
-		reports = append(reports, body{"type": "raft_snapshot", "index": now.snapshotIndex, "term": now.snapshotTerm, "entries": now.log})
+		add(`{"type":"raft_snapshot","index":%d,"term":%d,"entries":[%s]}`, now.snapshotIndex, now.snapshotTerm, listOfEntries(now.log))
 	} else if same < max(len(now.log), len(before.log)) || !before.isKnown {
-		reports = append(reports, body{"type": "raft_log", "from": now.snapshotIndex + same + 1, "entries": now.log[same:]})
+		add(`{"type":"raft_log","from":%d,"entries":[%s]}`, now.snapshotIndex+same+1, listOfEntries(now.log[same:]))
 	}
 	if now.commitIndex != before.commitIndex {
-		reports = append(reports, body{"type": "raft_commit", "index": now.commitIndex})
+		add(`{"type":"raft_commit","index":%d}`, now.commitIndex)
 	}
 	return reports
+}
+
+func listOfEntries(entries []reportedEntry) string {
+	objects := make([]string, len(entries))
+	for at, entry := range entries {
+		objects[at] = fmt.Sprintf(`{"term":%d,"command":%s}`, entry.term, cmp.Or(entry.command, "null"))
+	}
+	return strings.Join(objects, ",")
 }
 
 func entriesOf(log any) []reportedEntry {

@@ -49,7 +49,7 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer := initAnswer(first)
 	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
-	link.write(n.ID, outgoing{first.Src, answer})
+	link.write(n.ID, outgoing{first.src, answer})
 	go watchTurns(link, n.ID)
 	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
 	link.input.Reset(adriftScheduler.Direct(os.Stdin))
@@ -85,24 +85,24 @@ func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
 	// Every bubble's clock begins at the same instant, which stands for the start of the run. Machines differ by a few nanoseconds,
 	// and a process takes up to a millisecond to start, so a seed from the clock differs between nodes and between runs.
 	origin := time.Now().Add(time.Duration(slices.Index(t.IDs, t.ID)))
-	clockAt := func(message incoming) time.Time { return origin.Add(time.Duration(message.At) * time.Millisecond) }
+	clockAt := func(message incoming) time.Time { return origin.Add(time.Duration(message.atMs) * time.Millisecond) }
 	time.Sleep(time.Until(clockAt(first)) + time.Duration(1+t.seed%999)*time.Microsecond)
 	adriftScheduler.Begin(t.seed)
 	t.startProgram(start)
 	t.settle()
 	for message := first; ; {
-		link.write(t.ID, t.endTurn(message.At+max(message.PollMs, wakeEvery.Milliseconds()))...)
+		link.write(t.ID, t.endTurn(message.atMs+max(message.pollMs, wakeEvery.Milliseconds()))...)
 		turnPhases.Add(1)
 		var line []byte
 		line, message = link.receive()
 		turnPhases.Add(1)
 
-		t.beginTurn(message.DelayMsMax)
+		t.beginTurn(message.delayMsMax)
 		if elapsed := time.Until(clockAt(message)); elapsed > 0 {
 			time.Sleep(elapsed)
 			t.settle()
 		}
-		if message.Src != "bench" {
+		if message.src != "bench" {
 			t.deliver(message, line)
 			t.settle()
 		}
@@ -150,7 +150,7 @@ func (t *turnTaker) beginTurn(delayMsMax int64) {
 }
 
 func (t *turnTaker) deliver(message incoming, line []byte) {
-	if message.Body.InReplyTo != 0 {
+	if message.body.inReplyTo != 0 {
 		t.receiveReply(message, line)
 	} else {
 		t.handling.put(line)
