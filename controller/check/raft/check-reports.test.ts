@@ -126,6 +126,39 @@ const replaced = [
   "c log 1 2=8 2=9",
   "b commit 2",
 ];
+const returned = [
+  ...elected,
+  "a log 1 1=7",
+  "b candidate 2, vote 2 b",
+  "c follower 2, vote 2 b",
+  "b leader 2",
+  "a candidate 3, vote 3 a",
+  "c follower 3, vote 3 a",
+  "a leader 3, log 2 3",
+  "c log 1 1=7 3",
+  "a commit 2",
+];
+
+test.each([
+  ["stores and commits the entries of a later term", returned, "d follower 1, log 1 1=7 3, commit 2"],
+  ["replaces an entry", [...replaced, "d follower 1, log 1 1=7", "a follower 2, log 1 2=8"], "d log 1 2=8"],
+])("a follower that %s is right if its deposed leader has done that", (_, before, line) => {
+  const others = before.flatMap((each) => (each.startsWith("c") ? [each, `e${each.slice(1)}`] : [each]));
+  const lines = [...others.toSpliced(2, 0, "c follower 1, vote 1 a"), line];
+  expect(propertyOf(lines, null, slackOf(true), [...abc, "d", "e"])).toBeNull();
+});
+
+test.each([
+  ["another follower", ["d follower 1, log 1 2=8"]],
+  ["the deposed leader", ["a follower 1, log 1 2=8"]],
+])("%s must learn the term of an entry that only the next leader can have sent", (_, lines) => {
+  const second = ["b candidate 2, vote 2 b", "c follower 2, vote 2 b", "e follower 2, vote 2 b", "b leader 2"];
+  const before = [...elected.toSpliced(2, 0, "c follower 1, vote 1 a"), ...second, "b log 1 2=8"];
+  expect(propertyOf([...before, ...lines], null, slackOf(true), [...abc, "d", "e"])).toBe(
+    "a node is in the latest term that it has seen",
+  );
+});
+
 const oneSecond = Array.from({ length: 10 }, () => "a leader 1");
 const restored = "follower 1, vote 1 a, log 1 1=7";
 

@@ -2,7 +2,7 @@
 
 import { listed } from "../../base/words.ts";
 import { mayBeUnreported, mayPrecede, type Reports } from "./boots.ts";
-import { type Commit, entryText, type Holding, type Logs, type Suspicion } from "./logs.ts";
+import { type Commit, entryText, type Holding, type Logs, type Removal, type Suspicion } from "./logs.ts";
 import { rules } from "./rules.ts";
 import type { Earliest } from "./violation.ts";
 
@@ -13,7 +13,7 @@ export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): 
 }
 
 /** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
-function checkRemoval({ step, entry, isUndone }: Suspicion, earliest: Earliest): void {
+function checkRemoval({ step, entry, isUndone, followsLeader }: Removal, earliest: Earliest): void {
   const { event, role, termMin } = step;
   const { commit } = entry;
   if (isUndone) return;
@@ -34,7 +34,7 @@ function checkRemoval({ step, entry, isUndone }: Suspicion, earliest: Earliest):
       rule: rules.conflict,
       reports: [committed, event],
     }));
-  } else if (role === "follower" && entry.term > 0 && entry.term === termMin && !step.isRestoring) {
+  } else if (role === "follower" && entry.term > 0 && entry.term === termMin && !step.isRestoring && !followsLeader) {
     // Only a later leader can have a conflicting entry, and this one may count the copy at any time.
     earliest.note(event.atUs, () => ({
       property: "a follower keeps the entries of its leader",

@@ -33,6 +33,9 @@ export type Holding = {
 /** A report about an entry that may prove wrong, unless a later report of the same handler undoes it. */
 export type Suspicion = { readonly step: Step; readonly entry: Entry; isUndone: boolean };
 
+/** A node has removed an entry. `followsLeader` if the leader of its term had done so before. */
+export type Removal = Suspicion & { readonly followsLeader: boolean };
+
 /** What is known of a node's current boot. */
 type NodeLog = {
   readonly boot: Boot;
@@ -55,7 +58,7 @@ export class Logs {
   readonly committed: Entry[] = [];
   /** The commits of all entries, except those that follow another in both time and term. */
   readonly commits: Commit[] = [];
-  readonly removals: Suspicion[] = [];
+  readonly removals: Removal[] = [];
   /** A leader has committed up to an entry of an older term. */
   readonly counted: Suspicion[] = [];
   /** Set if a single node has appended, committed and compacted entries between two reports. Its log is unknown from then on. */
@@ -65,6 +68,8 @@ export class Logs {
   /** By index and term. */
   readonly #entries = new Map<string, Entry>();
   readonly #logs = new Map<string, NodeLog>();
+  /** By term. */
+  readonly #leaders = new Map<number, string>();
 
   constructor(reports: Reports, earliest: Earliest) {
     this.#reports = reports;
@@ -79,8 +84,9 @@ export class Logs {
 
   /** Takes each report of the run, of any type. */
   add(step: Step): void {
-    const { report } = step.event;
+    const { node, report } = step.event;
     const log = this.#logAt(step);
+    if (report.type === "raft_role" && report.role === "leader") this.#leaders.set(report.term, node);
     if (!step.isRestoring) this.#compareRestored(log);
     if (isClaimDue(log, step)) this.#applyClaim(log);
     if (report.type === "raft_log") this.#change(log, step, report);
@@ -187,12 +193,22 @@ export class Logs {
       this.#hold(entry, step);
     }
     for (const entry of replaced.filter((each) => log.entries[each.index - 1] !== each)) {
-      const removal = { step, entry, isUndone: log.boot.endUs < step.handlerEndUs };
+      const followsLeader = this.#holdingOfLeader(entry, step)?.removal?.isUndone === false;
+      const removal = { step, entry, isUndone: log.boot.endUs < step.handlerEndUs, followsLeader };
       if (removal.isUndone && step.isAwaiting) log.unfinishedRemovals.push(entry);
       const holding = entry.holdings.get(node);
       if (holding !== undefined) holding.removal = removal;
       this.removals.push(removal);
     }
+  }
+
+  /**
+   * A deposed leader may still send appends with its old term, but from its current log, as hashicorp/raft does after a backoff.
+   * A follower that is still in that term then rightly copies the changes of a later one.
+   */
+  #holdingOfLeader(entry: Entry | undefined, { event, termMin }: Step): Holding | undefined {
+    const leader = this.#leaders.get(termMin);
+    return leader === undefined || leader === event.node ? undefined : entry?.holdings.get(leader);
   }
 
   #hold({ holdings }: Entry, step: Step): void {
@@ -209,7 +225,8 @@ export class Logs {
   #entryOf({ term, command }: ReportedEntry, previous: Entry | null, step: Step): Entry {
     const { event } = step;
     const index = (previous?.index ?? 0) + 1;
-    if (term > step.termMax) {
+    const known = this.#entries.get(`${index} ${term}`);
+    if (term > step.termMax && this.#holdingOfLeader(known, step) === undefined) {
       this.#earliest.note(event.atUs, () => ({
         property: "a node is in the latest term that it has seen",
         nodes: [event.node],
@@ -218,7 +235,6 @@ export class Logs {
         reports: [event],
       }));
     }
-    const known = this.#entries.get(`${index} ${term}`);
     const isSame = known !== undefined && keyOf(operationOf(known.command)) === keyOf(operationOf(command));
     if (isSame && known.previous === previous) return known;
     const entry = { index, term, command, previous, first: step, holdings: new Map(), commit: null };
@@ -249,7 +265,7 @@ export class Logs {
     const last = added.at(-1);
     if (last === undefined) return;
     log.committedCount = last.index;
-    for (const entry of added) this.#commit(entry, step);
+    for (const entry of added) this.#commit(entry, step, Math.max(step.termMax, last.term));
     if (last.term >= step.termMin) {
       for (const each of log.counted.splice(0)) each.isUndone = step.event.atUs <= each.step.handlerEndUs;
     } else if (step.role === "leader" && last.term > 0) {
@@ -259,8 +275,7 @@ export class Logs {
     }
   }
 
-  #commit(entry: Entry, step: Step): void {
-    const term = Math.max(step.termMax, entry.term);
+  #commit(entry: Entry, step: Step, term: number): void {
     const known = entry.commit;
     const first = known !== null && known.step.event.atUs <= step.event.atUs ? known.step : step;
     entry.commit = { step: first, term: Math.min(known?.term ?? term, term) };
