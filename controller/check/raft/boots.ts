@@ -42,8 +42,8 @@ export type Step = {
   /** The node's term is within these bounds, which differ if the same handler may have changed it. */
   termMin: number;
   termMax: number;
-  /** Below `termMin` if another handler may have raised the term while this one awaited an operation. */
-  termBeforeAwait: number;
+  /** Below `termMin` if another handler may have raised the term between this change and its report. */
+  termBefore: number;
   /** `null` if the same handler may have changed it. */
   role: RaftRole | null;
   /** Whether the same handler cannot have changed the log. */
@@ -58,6 +58,8 @@ export type Reports = {
   readonly slack: Slack;
   /** How long the report of a vote or a copy may follow the report of the node that counted it. `Infinity` in real time. */
   readonly lateUs: number;
+  /** Whether nodes report only their state at rest. If several handlers have run since, the last may hide what the others did. */
+  readonly isSampled: boolean;
   /** In the order of their arrival. */
   readonly steps: readonly Step[];
   readonly boots: ReadonlyMap<string, readonly Boot[]>;
@@ -75,6 +77,7 @@ export function reportsOf(
   events: readonly NodeEvent[],
   slack: Slack,
   awaits: readonly AwaitChange[],
+  isSampled: boolean,
 ): Reports {
   const lastUs = events.reduce((last, { atUs }) => Math.max(last, atUs), 0);
   const boots = new Map(nodes.map((node): [string, Boot[]] => [node, []]));
@@ -91,7 +94,7 @@ export function reportsOf(
     if (boot === undefined) continue;
     boot.awaits.add(event);
     if (event.kind === "report") {
-      const state = { termMin: 0, termMax: 0, termBeforeAwait: 0, role: null, isLogSettled: true, isRestoring: false };
+      const state = { termMin: 0, termMax: 0, termBefore: 0, role: null, isLogSettled: true, isRestoring: false };
       const step = { event, boot, handlerEndUs: atUs, isAwaiting: false, ...state };
       boot.steps.push(step);
       steps.push(step);
@@ -106,10 +109,10 @@ export function reportsOf(
   for (const boot of [...boots.values()].flat()) {
     noteHandlers(boot, slack);
     noteStart(boot, slack);
-    noteEarlierReports(boot);
+    noteEarlierReports(boot, isSampled);
     noteLaterReports(boot);
   }
-  return { nodes, slack, lateUs: lateUsOf(steps, events, slack), steps, boots };
+  return { nodes, slack, lateUs: lateUsOf(steps, events, slack), isSampled, steps, boots };
 }
 
 /** Whether another node may have counted the vote or the copy of `step` when it sent the report `counting`. */
@@ -123,6 +126,15 @@ export function mayBeUnreported({ boots, slack }: Reports, node: string, atUs: n
   const own = boots.get(node) ?? [];
   const last = own.findLast(({ isComplete }) => isComplete) ?? own[0];
   return last !== undefined && last.endUs <= atUs + slack.reportUs;
+}
+
+/** Whether `node` has left a term during the election that ends with `victory`, and so may have voted in it without a report. */
+export function mayHaveHiddenVote(reports: Reports, node: string, victory: Step): boolean {
+  const { event, boot, termMin: term } = victory;
+  const candidacy = boot.steps.find(({ termMin }) => termMin === term) ?? victory;
+  const leaving = reports.steps.find((step) => step.event.node === node && step.termMin > term);
+  if (!reports.isSampled || leaving === undefined) return false;
+  return mayPrecede(reports, candidacy, leaving.event) && mayPrecede(reports, leaving, event);
 }
 
 /** In virtual time the order is exact, if all votes and copies were reported in the turns that their messages began. */
@@ -160,7 +172,7 @@ function noteStart(boot: Boot, { reportUs }: Slack): void {
   }
 }
 
-function noteEarlierReports({ steps }: Boot): void {
+function noteEarlierReports({ steps }: Boot, isSampled: boolean): void {
   let state: { readonly role: RaftRole | null; readonly term: number } = { role: null, term: 0 };
   let unsettledUs = -Infinity;
   /** The index of the earliest step whose handler may still run. */
@@ -174,7 +186,7 @@ function noteEarlierReports({ steps }: Boot): void {
     step.termMax = step.isRestoring ? Infinity : state.term;
     step.isLogSettled = atUs > unsettledUs;
     while ((steps[oldest]?.handlerEndUs ?? Infinity) < atUs) oldest += 1;
-    step.termBeforeAwait = steps[oldest]?.isAwaiting ? (steps[oldest - 1]?.termMin ?? 0) : state.term;
+    step.termBefore = isSampled || steps[oldest]?.isAwaiting ? (steps[oldest - 1]?.termMin ?? 0) : state.term;
   }
 }
 

@@ -31,6 +31,7 @@ function propertyOf(
   calls: readonly Call[] | null = null,
   slack = slackOf(true),
   nodes = abc,
+  isSampled = false,
 ) {
   const reader = new ReportReader(nodes);
   const events: NodeEvent[] = nodes.map((node) => ({ kind: "starts", atUs: 0, node }));
@@ -56,7 +57,8 @@ function propertyOf(
     }
   }
   for (const node of nodes) events.push({ kind: "dies", atUs: (lines.length + 9) * stepUs, node });
-  return checkReports({ nodes, events, calls, slack, awaits, allowsCounting: false })?.violation?.property ?? null;
+  const run = { nodes, events, calls, slack, awaits, isSampled, allowsCounting: false };
+  return checkReports(run)?.violation?.property ?? null;
 }
 
 const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 1"];
@@ -141,6 +143,7 @@ const returned = [
 
 test.each([
   ["stores and commits the entries of a later term", returned, "d follower 1, log 1 1=7 3, commit 2"],
+  ["commits an old entry that only a later term has on a majority", returned, "d follower 1, log 1 1=7, commit 2"],
   ["replaces an entry", [...replaced, "d follower 1, log 1 1=7", "a follower 2, log 1 2=8"], "d log 1 2=8"],
 ])("a follower that %s is right if its deposed leader has done that", (_, before, line) => {
   const others = before.flatMap((each) => (each.startsWith("c") ? [each, `e${each.slice(1)}`] : [each]));
@@ -157,6 +160,26 @@ test.each([
   expect(propertyOf([...before, ...lines], null, slackOf(true), [...abc, "d", "e"])).toBe(
     "a node is in the latest term that it has seen",
   );
+});
+
+const candidacy = "a candidate 1, vote 1 a";
+const rival = "c candidate 2, vote 2 c";
+
+test.each([
+  ["a vote", [candidacy, rival, "b follower 2, vote 2 c", "a leader 1"]],
+  ["a copy", [...elected, "a log 1 1=7", rival, "b follower 2, log 1 1=7", "a commit 1"]],
+])("a later term may hide the term of %s, but only if nodes report when they are at rest", (_, lines) => {
+  expect(propertyOf(lines, null, slackOf(true), abc, true)).toBeNull();
+  expect(propertyOf(lines)).not.toBeNull();
+});
+
+test.each([
+  ["has not left the term", [candidacy, "b follower 1", "a leader 1"]],
+  ["has left the term before the election", ["b follower 2", candidacy, "a leader 1"]],
+  ["leaves the term only later", [candidacy, "a leader 1", "b follower 2"]],
+  ["has voted for another", [candidacy, "b follower 1, vote 1 c", "b follower 2", "a leader 1"]],
+])("a node that reports at rest has no hidden vote if it %s", (_, lines) => {
+  expect(propertyOf(lines, null, slackOf(true), abc, true)).toBe("a leader has the votes of a majority");
 });
 
 const oneSecond = Array.from({ length: 10 }, () => "a leader 1");

@@ -21,6 +21,8 @@ export type ReportedRun = {
   readonly calls: readonly Call[] | null;
   readonly slack: Slack;
   readonly awaits?: readonly AwaitChange[] | undefined;
+  /** See `Reports.isSampled`. */
+  readonly isSampled?: boolean;
   /** Whether a leader may commit old entries by counting, as long as none is lost. */
   readonly allowsCounting: boolean;
   /** Whether clients repeat requests, which must take effect once. */
@@ -60,8 +62,8 @@ export function checkReports(run: ReportedRun): CheckedReports | null {
 
 /** Checks the reports of roles, votes, logs and commit indexes. */
 function checkState(run: ReportedRun): CheckedReports {
-  const { nodes, events, calls, slack, awaits = [], allowsCounting, hasRetries } = run;
-  const reports = reportsOf(nodes, events, slack, awaits);
+  const { nodes, events, calls, slack, awaits = [], isSampled = false, allowsCounting, hasRetries } = run;
+  const reports = reportsOf(nodes, events, slack, awaits, isSampled);
   const earliest = new Earliest();
   const logs = new Logs(reports, earliest);
   const elections = new Elections(reports, logs, earliest);

@@ -14,7 +14,7 @@ export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): 
 
 /** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
 function checkRemoval({ step, entry, isUndone, followsLeader }: Removal, earliest: Earliest): void {
-  const { event, role, termMin } = step;
+  const { event, role, termMin, termBefore } = step;
   const { commit } = entry;
   if (isUndone) return;
   if (role === "leader") {
@@ -25,7 +25,7 @@ function checkRemoval({ step, entry, isUndone, followsLeader }: Removal, earlies
       rule: rules.appendOnly,
       reports: [entry.first.event, event],
     }));
-  } else if (commit !== null && commit.term <= termMin) {
+  } else if (commit !== null && commit.term <= termBefore) {
     const committed = commit.step.event;
     earliest.note(Math.max(event.atUs, committed.atUs), () => ({
       property: "a committed entry is never removed",

@@ -1,7 +1,7 @@
 /** Checks terms, votes and leaders. */
 
 import { listed } from "../../base/words.ts";
-import { type Boot, mayBeUnreported, mayPrecede, type Reports, type Step } from "./boots.ts";
+import { type Boot, mayBeUnreported, mayHaveHiddenVote, mayPrecede, type Reports, type Step } from "./boots.ts";
 import { type Entry, entryText, type Logs } from "./logs.ts";
 import { rules } from "./rules.ts";
 import type { Earliest } from "./violation.ts";
@@ -163,7 +163,8 @@ export class Elections {
   }
 
   /** Whether the leader may have counted a vote of `node` that lasts; if not, the restart that lost it, if any. */
-  #supportOf(node: string, { term, step: { event } }: Moment): { counts: boolean; lostIn: Boot | null } {
+  #supportOf(node: string, { term, step }: Moment): { counts: boolean; lostIn: Boot | null } {
+    const { event } = step;
     const { boots, slack } = this.#reports;
     let counts = false;
     let lostIn: Boot | null = null;
@@ -183,7 +184,9 @@ export class Elections {
       if (isInTime || (isCutOff && boot.restoredTerm > term && boot.isComplete)) [counts, lostIn] = [true, null];
       before = boot;
     }
-    const isUnknown = this.#votesOf(node, term).length === 0 && mayBeUnreported(this.#reports, node, event.atUs);
+    const isUnknown =
+      this.#votesOf(node, term).length === 0 &&
+      (mayBeUnreported(this.#reports, node, event.atUs) || mayHaveHiddenVote(this.#reports, node, step));
     return { counts: counts || isUnknown, lostIn };
   }
 

@@ -206,15 +206,20 @@ export class Logs {
    * A deposed leader may still send appends with its old term, but from its current log, as hashicorp/raft does after a backoff.
    * A follower that is still in that term then rightly copies the changes of a later one.
    */
-  #holdingOfLeader(entry: Entry | undefined, { event, termMin }: Step): Holding | undefined {
+  #holdingOfLeader(entry: Entry | undefined, step: Step): Holding | undefined {
+    return entry?.holdings.get(this.#leaderOf(step) ?? "");
+  }
+
+  /** The other node that has led the term of a report. */
+  #leaderOf({ event, termMin }: Step): string | undefined {
     const leader = this.#leaders.get(termMin);
-    return leader === undefined || leader === event.node ? undefined : entry?.holdings.get(leader);
+    return leader === event.node ? undefined : leader;
   }
 
   #hold({ holdings }: Entry, step: Step): void {
     const { node, atUs } = step.event;
     // The report of a restored entry may have been cut off by the crash.
-    const term = step.isRestoring ? 0 : step.termBeforeAwait;
+    const term = step.isRestoring ? 0 : step.termBefore;
     const holding = holdings.get(node) ?? { first: step, term, loss: null, removal: null };
     holdings.set(node, holding);
     const { loss, removal } = holding;
@@ -265,7 +270,10 @@ export class Logs {
     const last = added.at(-1);
     if (last === undefined) return;
     log.committedCount = last.index;
-    for (const entry of added) this.#commit(entry, step, Math.max(step.termMax, last.term));
+    // The commit index may be one that the node's leader has reached in a later term.
+    const ofLeader = this.#logs.get(this.#leaderOf(step) ?? "")?.claim;
+    const term = Math.max(step.termMax, ofLeader != null && ofLeader.index >= last.index ? ofLeader.step.termMin : 0);
+    for (const entry of added) this.#commit(entry, step, term);
     if (last.term >= step.termMin) {
       for (const each of log.counted.splice(0)) each.isUndone = step.event.atUs <= each.step.handlerEndUs;
     } else if (step.role === "leader" && last.term > 0) {
@@ -275,7 +283,8 @@ export class Logs {
     }
   }
 
-  #commit(entry: Entry, step: Step, term: number): void {
+  #commit(entry: Entry, step: Step, claimedIn: number): void {
+    const term = Math.max(claimedIn, entry.term);
     const known = entry.commit;
     const first = known !== null && known.step.event.atUs <= step.event.atUs ? known.step : step;
     entry.commit = { step: first, term: Math.min(known?.term ?? term, term) };

@@ -84,6 +84,8 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
     calls: isWhole && demands.workload === linearizableStore ? calls : null,
     slack: slackOf(result.isVirtualTime === true, result.lagUs),
     awaits: result.awaits,
+    // In real time, only its library shows that a program has threads.
+    isSampled: result.hasThreads === true || result.library !== undefined,
     // Learners meet this rule in the stage `figure-8`.
     allowsCounting: stage !== undefined && stageNames.indexOf(stage.stageCase.stage) < stageNames.indexOf("figure-8"),
     hasRetries: stage !== undefined && isLaterStage(stage.stageCase.stage),

@@ -31,7 +31,7 @@ type reportedEntry struct {
 	command string // the JSON of a request, or empty
 }
 
-// Watch calls report under the lock, before any message leaves and whenever the node has come to rest. So no change goes unreported.
+// Watch calls report under the lock, before any message leaves and whenever the node has come to rest.
 //
 // If one goroutine owns the state, the lock is nil. report then asks that goroutine to call Report, and waits until it has.
 func (n *Node) Watch(lock sync.Locker, report func()) {
