@@ -37,7 +37,7 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
     ],
     longCases: [lastSurvivor(judge, "from the back"), lastSurvivor(judge, "from the front")],
     random: {
-      runs: { early: 30, late: 1_000 },
+      runs: { early: 30, late: 4_000 },
       setups: [setupOf(3), setupOf(4), setupOf(5), setupOf(7)],
       faults: [],
       isPrompt: isRoutine,

@@ -57,21 +57,29 @@ export function clockCheck(name: ClockName): Check {
       return { problem, story: story.at(-1)?.isStop ? story : plainStory([text]), play };
     },
   };
+  const skewed: LongCase = {
+    sizes: [2, 48, 365 * 24],
+    run(learner, hours) {
+      const { problem, story = [] } = runEvents(learner, name, sendings, hours * 3_600_000) ?? {};
+      if (problem === undefined) return null;
+      return { problem, story: [...plainStory([`The clock of n2 is ${count(hours, "hour")} slow.`]), ...story] };
+    },
+  };
   const rulesOf: Scenario["rulesOf"] = (learner, play, narrate) => clockRules(learner, name, play, narrate);
   const playing: Check["playing"] = {
     usual: { ids, given: ids.length },
     rulesOf: (learner, play) => clockRules(learner, name, play),
   };
   const scenario: Scenario = { runs: { early: 40, late: 200 }, setups: [setup], faults: [], rulesOf };
-  const check = withRandomRuns(withLongCases({ ...small, playing }, [ring]), scenario);
+  const check = withRandomRuns(withLongCases({ ...small, playing }, [ring, skewed]), scenario);
   return { ...check, seeds: { ...check.seeds, text: `random runs of ${setup.ids.length} of ${setup.given} nodes` } };
 }
 
 /** Sends messages between new clocks. */
-function runEvents(learner: Learner, name: ClockName, list: readonly Sending[]): Finding | null {
+function runEvents(learner: Learner, name: ClockName, list: readonly Sending[], skewMs?: number): Finding | null {
   beat();
   learner.journal.clear();
-  const clocks = new Clocks(learner, name, ids);
+  const clocks = new Clocks(learner, name, ids, skewMs);
   const story: Sentence[] = [];
   const events: FigureEvent[] = [];
   const exchanges: Exchange[] = [];
@@ -138,9 +146,15 @@ export const causalCheck = surpriseCheck({
     { ...longTalk("in reverse order", 12, "n11"), sizes: [3, 30] },
     withUnusualTexts((learner, one, other) => {
       const run = new BroadcastRun(learner, programOf(learner, false), 3);
+      run.isLate = ({ dest }) => dest === "n3";
       for (const message of [one, other]) run.write("n1", message);
+      if (run.waitFor(() => run.deliveredAt("n2") >= 2)) run.write("n2", "Why?");
+      run.release((late) => late.toReversed());
       run.finish();
-      return run.finding(judgeCausal, [`A person at n1 writes "${one}", and then "${other}".`]);
+      return run.finding(judgeCausal, [
+        `A person at n1 writes "${one}", and then "${other}". A person at n2 answers "Why?".`,
+        "n3 receives these letters in reverse order.",
+      ]);
     }),
   ],
   random: {

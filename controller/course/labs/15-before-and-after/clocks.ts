@@ -9,8 +9,8 @@ import type { Learner } from "../../script/learner.ts";
 import { substitutesOfNode } from "../../script/missing-globals.ts";
 import { type CausalEvent, type ClockPromise, checkClocks, type StampedEvent } from "./clock-runs.ts";
 
-/** The clock of n2 is 2 s slow. One second passes between two messages. */
-const slowMs = 2_000;
+/** By how much the clock of n2 is slow. One second passes between two messages. */
+const usualSkewMs = 2_000;
 const startMs = 10_000;
 
 /** A kind of clock: its guarantee, and how its timestamps are read and compared. */
@@ -61,11 +61,12 @@ export class Clocks {
   readonly #stamped: StampedEvent[] = [];
   /** How many of those agree with each other. */
   #judged = 0;
-  #nowMs = startMs;
+  #nowMs: number;
 
-  constructor(learner: Learner, name: ClockName, ids: readonly string[]) {
+  constructor(learner: Learner, name: ClockName, ids: readonly string[], skewMs = usualSkewMs) {
     this.#kind = clockKinds[name];
-    this.#create = (id) => startClock(learner, name, id, ids, () => this.#nowMs);
+    this.#nowMs = startMs + skewMs - usualSkewMs;
+    this.#create = (id) => startClock(learner, name, id, ids, () => this.#nowMs - (id === "n2" ? skewMs : 0));
   }
 
   start(node: string): void {
@@ -101,7 +102,7 @@ function startClock(
   name: ClockName,
   id: string,
   nodes: readonly string[],
-  trueMs: () => number,
+  nowMs: () => number,
 ): Instance {
   const random = createRandom(id);
   const node = {
@@ -109,7 +110,7 @@ function startClock(
     ids: nodes,
     random: () => random.between(0, 2 ** 30) / 2 ** 30,
     get nowMs() {
-      return trueMs() - (id === "n2" ? slowMs : 0);
+      return nowMs();
     },
   };
   Object.assign(learner.substitutes, { clock: substitutesOfNode.clock, random: substitutesOfNode.random });
