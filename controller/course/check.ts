@@ -122,7 +122,7 @@ export type Facts = {
 };
 
 /** What a judge finds: a sentence, perhaps with the promise that it breaks, or the nodes that are stuck. */
-export type Problem = string | (Pick<Failure, "problem" | "promise"> & Pick<Facts, "stuck">);
+export type Problem = string | (Pick<Failure, "problem" | "promise" | "isStorm"> & Pick<Facts, "stuck">);
 
 /** Something that happened, and the learner's line that did it, such as `tell.ts:12`. */
 export type Sentence = {
@@ -135,10 +135,10 @@ export type Sentence = {
 };
 
 /** The fields of a failure with this problem. */
-export function stated(found: Problem): Pick<Failure, "problem" | "promise" | "facts"> {
+export function stated(found: Problem): Pick<Failure, "problem" | "promise" | "isStorm" | "facts"> {
   if (typeof found === "string") return { problem: found };
-  const { problem, promise, stuck } = found;
-  return { problem, ...(promise !== undefined && { promise }), facts: { stuck } };
+  const { stuck, ...fields } = found;
+  return { ...fields, facts: { stuck } };
 }
 
 /** The result of a search. `summary` is for one that has found no failure. */

@@ -4,7 +4,7 @@
  */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
-import { problemOf } from "../../../sim/nodes/surprises.ts";
+import { problemOf, type SmallRun } from "../../../sim/nodes/surprises.ts";
 import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { HeldRun, horizonUs } from "../play/held-run.ts";
@@ -19,6 +19,8 @@ export type Step =
   /** `mute` loses all messages of the node that are on their way. */
   | { readonly kind: "timer" | "restart" | "die" | "mute"; readonly node: string }
   | { readonly kind: "wait"; readonly ms: number }
+  /** The node's timers end until it has sent messages so many times. A node that polls needs many timers for one timeout. */
+  | { readonly kind: "timeouts"; readonly node: string; readonly times: number }
   | Outage
   /** The messages that outages have held back arrive: those to `node`, or all. */
   | { readonly kind: "release"; readonly node?: string };
@@ -38,6 +40,7 @@ const clockStepMs = 60_000;
 /** No step ends a longer timer, so that a pause that keeps growing still ends before the clocks overflow. */
 const timerUsMax = 25 * 3_600_000_000;
 const dayUs = 24 * 3_600_000_000;
+const silentTimersMax = 500;
 /** In an outage, nodes with more messages on their way never stop. */
 const waitingMax = 50_000;
 /** Nodes that exchange more prompt messages after one step never stop. */
@@ -45,6 +48,8 @@ const promptMax = 5_000;
 
 /** One run. It stops at the first problem that the rules' `judge` finds, and when a node throws. */
 export class FreeRun extends HeldRun {
+  /** All that were taken before the run was over. */
+  readonly steps: Step[] = [];
   /** The messages on their way, in the order of sending. */
   waiting: Flight[] = [];
   /** Set if the nodes were still sending when the run was ended. */
@@ -61,6 +66,7 @@ export class FreeRun extends HeldRun {
   readonly #dead = new Set<string>();
   #problem: Problem | null = null;
   #turns = 0;
+  #calmRounds = 0;
 
   constructor(task: Task, setup: Setup, rules: RunRules, seed: number, story?: RunStory) {
     const clocksMs = Object.fromEntries(setup.ids.map((id, place) => [id, place * clockStepMs]));
@@ -72,6 +78,8 @@ export class FreeRun extends HeldRun {
     for (const [id, ms] of Object.entries(clocksMs)) this.world.clockOf(id).jumpWall(ms * 1_000);
     this.#finishTurns();
     if (task.opensAt !== undefined) this.take({ kind: "request", node: task.opensAt, offer: 0 });
+    // Each replay has that request anyway.
+    this.steps.length = 0;
   }
 
   get isOver(): boolean {
@@ -101,6 +109,11 @@ export class FreeRun extends HeldRun {
     return node === undefined ? undefined : { kind: "timer", node };
   }
 
+  /** The step that delivers the oldest message or, without one, ends the earliest timer. */
+  nextStep(): Step | undefined {
+    return this.waiting[0] ? this.stepFor("deliver", this.waiting[0]) : this.stepForTimer();
+  }
+
   /** How many different requests a client can make at a node now. */
   offersAt(node: string): number {
     return this.#dead.has(node) ? 0 : this.#rules.requestsAt(node, this).length;
@@ -116,15 +129,22 @@ export class FreeRun extends HeldRun {
     return kind === "restart" ? restarting.includes(node) : 2 * (this.#dead.size + 1) < this.ids.length;
   }
 
-  take(step: Step): void {
-    if (this.isOver) return;
+  take(step: Step | undefined): void {
+    if (step === undefined || this.isOver) return;
+    this.steps.push(step);
     this.#pass(step.kind === "wait" ? step.ms * 1_000 : durationUs.step);
     if (step.kind === "wait") this.#story?.waited(step.ms);
     else if (step.kind === "request") this.#request(step.node, step.offer);
+    else if (step.kind === "timeouts") this.#timeOut(step.node, step.times);
     else if (step.kind === "outage") this.#endure(step);
     else if (step.kind === "release") this.#release(step.node);
     else if ("from" in step) this.#move(step);
     else if (this.allows(step.kind, step.node)) this.#act(step.kind, step.node);
+  }
+
+  /** A function is a step that depends on what the nodes have sent. */
+  takeAll(moves: readonly (Step | ((run: FreeRun) => Step | undefined))[]): void {
+    for (const move of moves) this.take(typeof move === "function" ? move(this) : move);
   }
 
   /**
@@ -132,15 +152,17 @@ export class FreeRun extends HeldRun {
    * `turnsMax` turns, or when nothing more can happen.
    */
   end(turnsMax: number): Problem | null {
+    const { judgeEnd = () => null, endsAtOnce } = this.#rules;
+    if (endsAtOnce) return this.#problem ?? problemOf(this.summary, () => null);
     this.#release();
     if (!this.isOver) this.#story?.calmed(this.waiting.length > 0);
-    const { judgeEnd = () => null } = this.#rules;
+    const judge = (run: SmallRun) => judgeEnd(run, this.isSettled);
     const beganUs = this.world.nowUs;
     this.#turns = 0;
     // A forgotten timer may still do harm, so a few end even if the work is done.
     this.#runCalm(50 + 2 * this.ids.length * this.waiting.length, this.ids.length, null);
     for (;;) {
-      const problem = this.#problem ?? problemOf({ ...this.summary, isEndless: this.isStorm }, judgeEnd);
+      const problem = this.#problem ?? problemOf({ ...this.summary, isEndless: this.isStorm }, judge);
       if (problem === null || this.isOver || this.isSettled) return problem;
       if (this.#turns >= turnsMax) {
         this.isStorm = this.waiting.length > turnsMax;
@@ -167,7 +189,12 @@ export class FreeRun extends HeldRun {
       const pauseUs =
         due.length > 0 ? 0 : Math.min(Math.max(this.#nextTimerUs() - nowUs, latenessUs), horizonUs - nowUs);
       this.#pass(Math.max(pauseUs, durationUs.step));
-      for (const flight of due) this.#deliver(flight);
+      // In a fixed order, the same node would win each tie, and duels would end by luck.
+      if (this.#rules.hasDuels && this.#calmRounds++ % 2 === 1) due.reverse();
+      for (const flight of due) {
+        if (!this.isOver && !this.#dead.has(flight.message.dest)) this.#story?.receivedInCalm(flight.message);
+        this.#deliver(flight);
+      }
       this.#endTimers();
     }
   }
@@ -177,6 +204,20 @@ export class FreeRun extends HeldRun {
       if (this.clockOf(id).dueUs > this.world.nowUs || this.isOver) continue;
       this.world.wake(id);
       this.#finishTurns();
+    }
+  }
+
+  /** Leaves a timer of over a year running, so that doubling pauses stay finite. */
+  #timeOut(node: string, times: number): void {
+    const { world } = this;
+    const hasTimer = () => this.clockOf(node).dueUs - world.nowUs <= 365 * dayUs && !this.isOver;
+    if (hasTimer()) this.#story?.timedOut(node, times);
+    for (let time = 0; time < times; time += 1) {
+      const { length } = world.log;
+      for (let timers = 0; timers < silentTimersMax && world.log.length === length && hasTimer(); timers += 1) {
+        world.wake(node);
+        this.#finishTurns();
+      }
     }
   }
 

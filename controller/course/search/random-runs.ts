@@ -13,8 +13,8 @@ import { RunStory } from "./run-story.ts";
 import type { Fault, Scenario, Setup, Task } from "./scenario.ts";
 import { playAtRandom } from "./scheduler.ts";
 
-/** A run that a lab chooses. A function is a step that depends on what the nodes have sent. */
-export type Plan = { readonly setup: Setup; readonly moves: readonly (Step | ((run: FreeRun) => Step | undefined))[] };
+/** A run that a lab chooses. */
+export type Plan = { readonly setup: Setup; readonly moves: Parameters<FreeRun["takeAll"]>[0] };
 
 /** How a run begins. */
 type Start = { readonly setup: Setup; readonly seed: number };
@@ -59,12 +59,7 @@ export function planCheck(task: Task, createPlans: () => readonly Plan[], found?
     const plans = createPlans();
     let failure: Failure | null = null;
     for (const [place, { setup, moves }] of plans.entries()) {
-      const play = (run: FreeRun) =>
-        moves.flatMap((move) => {
-          const step = typeof move === "function" ? move(run) : move;
-          if (step !== undefined) run.take(step);
-          return step ?? [];
-        });
+      const play = (run: FreeRun) => run.takeAll(moves);
       failure ??= tryRun(learner, { setup, seed: 1 }, play, found ?? `found in the ${ordinal(place + 1)} run`);
     }
     return outcomeOf(failure, `holds in all ${count(plans.length, "run")}`);
@@ -72,8 +67,8 @@ export function planCheck(task: Task, createPlans: () => readonly Plan[], found?
   return { search, repeat, runAgain };
 }
 
-/** @param keepsProblem Whether a shortened run must have the same problem, or any. */
-function runnerOf(task: Task, keepsProblem: boolean) {
+/** Plays runs of a task, and shortens those that fail. @param keepsProblem Whether the problem must stay the same. */
+export function runnerOf(task: Task, keepsProblem: boolean) {
   function begin(learner: Learner, { setup, seed }: Start, story?: RunStory): FreeRun {
     learner.entropy = createRandom(seed);
     learner.journal.clear();
@@ -81,7 +76,7 @@ function runnerOf(task: Task, keepsProblem: boolean) {
   }
 
   function replay(run: FreeRun, steps: readonly Step[], turns: number): Problem | null {
-    for (const step of steps) run.take(step);
+    run.takeAll(steps);
     return run.end(turns * run.ids.length);
   }
 
@@ -93,7 +88,7 @@ function runnerOf(task: Task, keepsProblem: boolean) {
     const { error } = run.world.log.find((event) => event.kind === "fails") ?? {};
     const problem = error instanceof Stop ? error.end({ story: story.sentences }) : ending;
     const shown = { story: story.sentences, recording: story.recording, isStorm: run.isStorm };
-    return problem === null ? null : failureOf({ ...stated(problem), ...shown }, found, again);
+    return problem === null ? null : failureOf({ ...shown, ...stated(problem) }, found, again);
   }
 
   /** A run that is shown is slow, so it ends early if nothing changes later. */
@@ -103,27 +98,22 @@ function runnerOf(task: Task, keepsProblem: boolean) {
     return show(learner, { ...start, steps, turns: isBrief ? patience.shrinking : patience.verdict }, found);
   }
 
-  /** @param play takes steps in the run, and returns them */
-  function tryRun(
-    learner: Learner,
-    start: Start,
-    play: (run: FreeRun) => readonly Step[],
-    found: string,
-  ): Failure | null {
+  /** @param play takes the steps of the run */
+  function tryRun(learner: Learner, start: Start, play: (run: FreeRun) => void, found: string): Failure | null {
     const run = begin(learner, start);
-    const all = play(run);
+    play(run);
     const problem = replay(run, [], patience.verdict);
     if (problem === null) return null;
     function fails(steps: readonly Step[]): boolean {
       const other = replay(begin(learner, start), steps, patience.shrinking);
       return keepsProblem ? JSON.stringify(other) === JSON.stringify(problem) : other !== null;
     }
-    const steps = withPlainRequests(neededOf(all, fails), fails);
+    const steps = withPlainRequests(neededOf(run.steps, fails), fails);
     return (
       confirm(learner, start, steps, `${found}, and shortened`) ??
       // The shorter run may have failed only for lack of patience.
-      confirm(learner, start, all, found) ??
-      unrepeated(problem, { ...start, steps: all, turns: patience.verdict })
+      confirm(learner, start, run.steps, found) ??
+      unrepeated(problem, { ...start, steps: run.steps, turns: patience.verdict })
     );
   }
 
@@ -135,11 +125,11 @@ function runnerOf(task: Task, keepsProblem: boolean) {
       : show(learner, again, found);
   }
 
-  return { tryRun, repeat, runAgain: (learner: Learner, again: Json) => show(learner, again as Again, "") };
+  return { begin, tryRun, repeat, runAgain: (learner: Learner, again: Json) => show(learner, again as Again, "") };
 }
 
 /** A failure that did not happen again still counts. */
-export function unrepeated(problem: Problem, again: unknown): Failure | null {
+function unrepeated(problem: Problem, again: unknown): Failure | null {
   const advice = "To see the steps of this failure, use `node.random()` instead of `crypto`.";
   return failureOf(findingOf(problem, [advice]), "in a run that did not repeat", again);
 }

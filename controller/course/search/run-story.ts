@@ -15,6 +15,7 @@ import type { Narrate, Outage, RunRules, Setup, Task } from "./scenario.ts";
 
 /** Nodes that never stop would fill a story with their deeds. */
 const sentencesMax = 300;
+const calmMessagesMax = 24;
 /** Each action of a user who takes over repeats all earlier moves. */
 const movesMax = 1_000;
 
@@ -36,6 +37,7 @@ export class RunStory {
   readonly #deeds: Sentence[] = [];
   readonly #views = new Map<string, Body>();
   readonly #answered = new Set<Call>();
+  #calmMessages = 0;
 
   constructor(learner: Learner, task: Task, setup: Setup, seed: number) {
     const { ids, given = null } = setup;
@@ -52,6 +54,18 @@ export class RunStory {
   received(message: Message, isCopy: boolean): void {
     const text = `${message.dest} ${receivingText({ ...message, body: this.#wordsOf(message) })}`;
     this.#add(`${text}${isCopy ? " once more" : ""}.`, lineOfMessage(message.body));
+  }
+
+  receivedInCalm(message: Message): void {
+    if (!this.rules.hasDuels) return;
+    if (this.#calmMessages < calmMessagesMax) this.received(message, false);
+    if (this.#calmMessages === calmMessagesMax) this.#add("Further messages arrive, which are not listed.");
+    this.#calmMessages += 1;
+  }
+
+  timedOut(node: string, times: number): void {
+    if (times === 1) this.acted("timer", node);
+    else this.#add(`${node} is cut off for up to ${times} timeouts.`);
   }
 
   lost(flights: readonly Flight[]): void {

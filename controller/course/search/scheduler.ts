@@ -11,8 +11,8 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { FreeRun, MessageStep, Step } from "./free-run.ts";
 import type { RandomSetup } from "./scenario.ts";
 
-/** Only plans have outages: here, single steps make them. */
-type Kind = Exclude<Step["kind"], "outage" | "release">;
+/** Only plans have outages and rows of timeouts: here, single steps make them. */
+type Kind = Exclude<Step["kind"], "outage" | "release" | "timeouts">;
 
 /** For each kind of step, the weights from which a run draws one. */
 const weightsOfKinds: Readonly<Record<Kind, readonly number[]>> = {
@@ -56,15 +56,14 @@ const waitsMs = [60_000, 48 * 3_600_000];
 /** A run ends early if so many draws in a row find no step. */
 const missesMax = 12;
 
-/** Takes random steps in a run, and returns them. */
-export function playAtRandom(run: FreeRun, setup: RandomSetup, random: Random): readonly Step[] {
-  return new Scheduler(run, setup, random).play();
+/** Takes random steps in a run. */
+export function playAtRandom(run: FreeRun, setup: RandomSetup, random: Random): void {
+  new Scheduler(run, setup, random).play();
 }
 
 class Scheduler {
   readonly #run: FreeRun;
   readonly #random: Random;
-  readonly #steps: Step[] = [];
   readonly #setup: RandomSetup;
   #requestsMax: number;
   readonly #haste: number;
@@ -95,10 +94,10 @@ class Scheduler {
     this.#weighNewMessages();
   }
 
-  play(): readonly Step[] {
+  play(): void {
     const { between, chance, pick } = this.#random;
     const [length, period] = [between(1, this.#setup.stepsMax + 1), pick(stepsPerChange)];
-    for (let misses = 0; this.#steps.length < length && misses < missesMax && !this.#run.isOver; ) {
+    for (let misses = 0; this.#run.steps.length < length && misses < missesMax && !this.#run.isOver; ) {
       if (misses > 0 || chance(1, period)) this.#change();
       misses = this.#takeAny() ? 0 : misses + 1;
     }
@@ -110,7 +109,6 @@ class Scheduler {
       while (chance(7, 8) && this.#takeOf("die"));
       for (const node of this.#run.ids) if (this.#run.allows("mute", node)) this.#take({ kind: "mute", node });
     }
-    return this.#steps;
   }
 
   #change(): void {
@@ -137,7 +135,6 @@ class Scheduler {
   }
 
   #take(step: Step): void {
-    this.#steps.push(step);
     this.#run.take(step);
     if (!("node" in step) || step.node === undefined || step.kind === "lose" || step.kind === "mute") return;
     this.#latest = step.node;

@@ -6,13 +6,24 @@
  */
 
 import { type Random, shuffled } from "../../../../device/random.ts";
-import type { DecisionRun, Letter, Step } from "./decision-run.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import type { FreeRun, Step } from "../../search/free-run.ts";
+import { proposal } from "./decision-rules.ts";
 
 /** What may happen besides late and lost messages. */
 export type Faults = { readonly repeats: boolean; readonly restarts: boolean };
 
 /** The shapes of a proposer's two requests. */
 export type Requests = { readonly prepare: string | undefined; readonly accept: string | undefined };
+
+/** A message between nodes. `mayReveal`: its sender had decided by the end of that step. */
+type Letter = {
+  readonly flight: Flight;
+  readonly src: string;
+  readonly dest: string;
+  readonly shape: string;
+  readonly mayReveal: boolean;
+};
 
 /**
  * Each move names a node, a method of `#moves`, and the nodes that it concerns. a, b and c are nodes. x and y are the
@@ -61,15 +72,26 @@ export const plots = [
 /** A proposer may need several ballots to pass another one's. */
 const triesMax = 4;
 const timeoutsPerTryMax = 20;
+const calmStepsMax = 5_000;
 
-/** Plays one run, and records its steps. */
+/** The first two kinds of message that only the proposer sends, in a new run without faults. */
+export function requestsIn(run: FreeRun): Requests {
+  run.take(proposal("n2"));
+  for (let steps = 0; steps < calmStepsMax && !run.viewOf("n2")["hasDecided"]; steps += 1) run.take(run.nextStep());
+  const flights = run.world.log.filter((event) => event.kind === "message");
+  const ofOthers = new Set(flights.filter(({ by }) => by !== "n2").map(shapeOf));
+  const [prepare, accept] = new Set(flights.map(shapeOf).filter((shape) => !ofOthers.has(shape)));
+  return { prepare, accept };
+}
+
+/** Plays one run. */
 export class Adversary {
-  readonly steps: Step[] = [];
   /** How often each message arrives, if repeats are allowed. */
   copies = 1;
   /** What the next clients propose. */
   readonly values: string[];
-  readonly #run: DecisionRun;
+  readonly #run: FreeRun;
+  readonly #letters: Letter[] = [];
   readonly #random: Random;
   readonly #faults: Faults;
   readonly #requests: Requests;
@@ -77,12 +99,13 @@ export class Adversary {
 
   readonly #moves: Readonly<Record<string, (node: string, others: readonly string[]) => void>> = {
     proposes: (node) => this.#propose(node),
-    restarts: (node) => this.#faults.restarts && this.take({ kind: "restart", node }),
+    // The run ignores a restart that the check does not allow.
+    restarts: (node) => this.#take({ kind: "restart", node }),
     // Adds a digit to the node's ballots, so that numbers and texts are ordered differently.
     climbs: (node) => {
       for (let round = 0; round < 10; round += 1) {
         this.#wake(node);
-        if (this.#faults.restarts) this.take({ kind: "restart", node });
+        this.#take({ kind: "restart", node });
       }
     },
     // These two leave the answers on their way.
@@ -95,7 +118,7 @@ export class Adversary {
       this.#prepare(node, others);
       this.#exchange(node, others, this.#requests.accept);
     },
-    collects: (node, others) => this.#deliver(this.#answersTo(node, others).filter(({ hasArrived }) => !hasArrived)),
+    collects: (node, others) => this.#deliver(this.#answersTo(node, others).filter(isOnItsWay)),
     replays: (node, others) => this.#deliver(this.#answersTo(node, others)),
     talks: (node, others) => this.#talk(node, others),
     splits: () => {
@@ -105,7 +128,7 @@ export class Adversary {
     },
   };
 
-  constructor(run: DecisionRun, random: Random, faults: Faults, requests: Requests) {
+  constructor(run: FreeRun, random: Random, faults: Faults, requests: Requests) {
     this.#run = run;
     this.#random = random;
     this.#faults = faults;
@@ -133,7 +156,7 @@ export class Adversary {
 
   /** Delivers some earlier messages of one shape to one node, whatever they mean and however old they are. */
   deliverOld(): void {
-    const old = this.#run.letters.filter(({ hasArrived }) => this.#faults.repeats || !hasArrived);
+    const old = this.#letters.filter((letter) => this.#faults.repeats || isOnItsWay(letter));
     if (old.length === 0) return;
     // Requests far outnumber answers, so the shape is drawn first.
     const shape = this.#random.pick([...new Set(old.map((letter) => letter.shape))]);
@@ -143,13 +166,23 @@ export class Adversary {
     this.#deliver(shuffled(letters, this.#random).slice(0, this.#random.pick([1, this.#run.ids.length])));
   }
 
-  /** Returns the messages that the step causes. */
-  take(step: Step): readonly Letter[] {
-    const { letters, problem } = this.#run;
-    const { length } = letters;
-    if (problem === null) this.steps.push(step);
+  /** Whether a node has decided since its last start. */
+  hasDecided(node: string): boolean {
+    return this.#run.viewOf(node)["hasDecided"];
+  }
+
+  /** Returns the messages that the step causes. Each step has a time of its own. */
+  #take(step: Step): readonly Letter[] {
+    const latestUs = this.#letters.at(-1)?.flight.atUs ?? -1;
     this.#run.take(step);
-    return letters.slice(length);
+    const sent = this.#run.waiting
+      .filter(({ atUs }) => atUs > latestUs)
+      .map((flight) => {
+        const { by: src, message } = flight;
+        return { flight, src, dest: message.dest, shape: shapeOf(flight), mayReveal: this.hasDecided(src) };
+      });
+    this.#letters.push(...sent);
+    return sent;
   }
 
   #drawMove(): string {
@@ -158,16 +191,15 @@ export class Adversary {
   }
 
   #propose(node: string): readonly Letter[] {
-    return this.take({ kind: "propose", node, value: this.values.shift() ?? `V${this.steps.length}` });
+    return this.#take(proposal(node, this.values.shift()));
   }
 
   /** Makes a node send a request, and returns its shape. */
   #wake(node: string): string | undefined {
-    const boot = this.#run.boots.get(node);
-    for (let timeouts = 0; timeouts < timeoutsPerTryMax && boot?.decider.hasDecided === false; timeouts += 1) {
-      const hasTimer = boot.decider.wanted !== null && boot.wakeMs !== null;
+    for (let timeouts = 0; timeouts < timeoutsPerTryMax && !this.hasDecided(node); timeouts += 1) {
+      const hasTimer = this.#run.viewOf(node)["wanted"] !== null && this.#run.allows("timer", node);
       if (!hasTimer && timeouts > 1) break;
-      const sent = hasTimer ? this.take({ kind: "timeout", node, times: 1 }) : this.#propose(node);
+      const sent = hasTimer ? this.#take({ kind: "timeouts", node, times: 1 }) : this.#propose(node);
       const request = sent.find((letter) => this.#isRequest(letter));
       if (request !== undefined) return request.shape;
     }
@@ -192,7 +224,8 @@ export class Adversary {
 
   /** Delivers a node's latest requests of this shape, and returns the answers. */
   #request(src: string, others: readonly string[], shape = ""): readonly Letter[] {
-    const requests = others.flatMap((dest) => this.#run.lettersLike({ src, dest, shape }).slice(-1));
+    const alike = this.#letters.filter((letter) => letter.src === src && letter.shape === shape);
+    const requests = others.flatMap((other) => alike.findLast(({ dest }) => dest === other) ?? []);
     return this.#deliver(requests).filter(({ dest }) => dest === src);
   }
 
@@ -201,21 +234,20 @@ export class Adversary {
   }
 
   #answersTo(node: string, others: readonly string[]): readonly Letter[] {
-    const letters = this.#run.letters.filter(({ src, dest }) => dest === node && others.includes(src));
+    const letters = this.#letters.filter(({ src, dest }) => dest === node && others.includes(src));
     return letters.filter((letter) => !letter.mayReveal && !this.#isRequest(letter)).slice(-10 * others.length);
   }
 
   /** Delivers the messages within a group in a random order, until `node` decides. */
   #talk(node: string, others: readonly string[]): void {
-    const { letters, boots } = this.#run;
     const group = [node, ...others];
     this.#wake(node);
-    for (let steps = 0; steps < 10 * group.length && boots.get(node)?.decider.hasDecided === false; steps += 1) {
-      const open = letters.filter(
-        ({ src, dest, hasArrived }) => !hasArrived && group.includes(src) && group.includes(dest),
-      );
+    for (let steps = 0; steps < 10 * group.length && !this.hasDecided(node); steps += 1) {
+      const open = this.#letters
+        .filter(isOnItsWay)
+        .filter(({ src, dest }) => group.includes(src) && group.includes(dest));
       if (open.length > 0) this.#deliver([this.#random.pick(open)]);
-      else this.take({ kind: "timeout", node: this.#random.pick(group), times: 1 });
+      else this.#take({ kind: "timeouts", node: this.#random.pick(group), times: 1 });
     }
   }
 
@@ -223,13 +255,26 @@ export class Adversary {
     const { repeats } = this.#faults;
     const copies = letters.flatMap((letter) => Array.from({ length: repeats ? this.copies : 1 }, () => letter));
     return copies.flatMap((letter) => {
-      const { src, dest, shape, hasArrived } = letter;
-      const age = this.#run.lettersLike(letter).toReversed().indexOf(letter);
-      return this.take({ kind: hasArrived && repeats ? "repeat" : "receive", node: dest, src, shape, age });
+      const kind = isOnItsWay(letter) ? "deliver" : "repeat";
+      return kind === "repeat" && !repeats ? [] : this.#take(this.#run.stepFor(kind, letter.flight));
     });
   }
 
   #isRequest({ shape }: Letter): boolean {
     return shape === this.#requests.prepare || shape === this.#requests.accept;
   }
+}
+
+function isOnItsWay({ flight }: Letter): boolean {
+  return flight.arrivedUs === null && flight.lost === null;
+}
+
+/** The type of a message, and the names of its fields. */
+function shapeOf({ message: { body } }: Flight): string {
+  return body.type + fieldsOf(body);
+}
+
+function fieldsOf(value: unknown): string {
+  if (typeof value !== "object" || value === null || Array.isArray(value)) return "";
+  return Object.entries(value).reduce((names, [name, each]) => `${names} ${name}${fieldsOf(each)}`, "");
 }

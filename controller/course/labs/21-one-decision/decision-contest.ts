@@ -4,13 +4,13 @@
  */
 
 import { type Random, shuffled } from "../../../../device/random.ts";
+import type { FreeRun } from "../../search/free-run.ts";
 import type { Adversary } from "./decision-adversary.ts";
-import type { DecisionRun } from "./decision-run.ts";
 
 const ballots = { min: 4, max: 8 };
 
 /** Plays the ballots, and then lets the proposers finish, so that a premature decision meets another one. */
-export function playContest(run: DecisionRun, adversary: Adversary, random: Random): void {
+export function playContest(run: FreeRun, adversary: Adversary, random: Random): void {
   const { ids } = run;
   const majority = Math.floor(ids.length / 2) + 1;
   // Each run has its own mix of disturbances, often without some of them (swarm testing).
@@ -30,7 +30,7 @@ export function playContest(run: DecisionRun, adversary: Adversary, random: Rand
     if (random.chance(3, 4)) order.sort((one, other) => offered.lastIndexOf(one) - offered.lastIndexOf(other));
     return order.slice(0, count);
   };
-  const undecided = () => ids.filter((id) => run.boots.get(id)?.decider.hasDecided === false);
+  const undecided = () => ids.filter((id) => !adversary.hasDecided(id));
 
   const overlaps = random.chance(1, 2);
   let previous: string | undefined;
@@ -42,7 +42,7 @@ export function playContest(run: DecisionRun, adversary: Adversary, random: Rand
     // The rest of the previous offer arrives when a majority has promised to reject it.
     if (overlaps && previous !== undefined && previous !== proposer) adversary.move(previous, "offers", ids);
     // Another offer could make a premature decision come true.
-    if (run.problem !== null || undecided().length < ids.length) break;
+    if (run.isOver || undecided().length < ids.length) break;
     disturb();
     const acceptors = drawNodes(random.chance(1, 8) ? majority : random.between(1, majority));
     adversary.move(proposer, random.pick(["offers", "offers", "reaches"]), acceptors);

@@ -3,17 +3,22 @@
 import type { Json } from "../../../../device/json.ts";
 import { keyOf } from "../../../../device/node/exact-json.ts";
 import type { Body, Node, Program } from "../../../../device/node/index.ts";
-import { type Host, type HostStart, hostOf, type StartNode } from "../../../../sim/nodes/node-host.ts";
+import { type Host, type HostStart, hostOf, observer, type StartNode } from "../../../../sim/nodes/node-host.ts";
 import { listed } from "../../../base/words.ts";
-import type { Offer, Rules } from "../../play/rules.ts";
+import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
 import { unusedText } from "../../play/small-rules.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 import { substitutesOfNode } from "../../script/missing-globals.ts";
+import type { Step } from "../../search/free-run.ts";
 import { narratorOfTrace } from "../../search/run-story.ts";
 import type { Narrate, RunRules } from "../../search/scenario.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { TracedMachine } from "../../trace/trace.ts";
+
+/** A decision must be the very text that was proposed. */
+export const oddValues = ["constructor", "0", "007", "null", "a:b, c", ` Seat "Ä|1", ${"and so on ".repeat(30)}`];
+const hostileValues = [..."ABCDEFGHY", "", ...oddValues];
 
 /** The learner's node, which reports its decisions to `onDecision`. */
 export function decisionProgram(learner: Learner, onDecision: (id: string, value: unknown) => void): Program {
@@ -25,11 +30,11 @@ export function decisionProgram(learner: Learner, onDecision: (id: string, value
   };
 }
 
-/** A node since its last start. `wanted` is the latest value that a client has proposed there. */
-export type Decider = Host & { wanted: string | null; hasDecided: boolean };
+/** A node since its last start, which is also its view. `wanted` is the latest value that a client has proposed there. */
+type Decider = { wanted: string | null; hasDecided: boolean };
 
 /** Starts the nodes of a run, and follows their proposals and decisions, which outlast restarts. */
-export class Decisions {
+class Decisions {
   /** What is wrong with the first wrong decision. */
   problem: string | null = null;
   readonly #learner: Learner;
@@ -51,22 +56,32 @@ export class Decisions {
   }
 
   /** The seed depends only on the number of starts, so that a run is the same when it is taken over. */
-  start(start: Omit<HostStart, "seed">): Decider {
-    const { id } = start;
+  start(start: HostStart): Host {
+    const { id, saved } = start;
     const host = this.#startHost({ ...start, seed: this.#starts++ });
-    const earlier = this.#attempts.get(id) ?? [];
-    const turn: Host["turn"] = (input, done) => {
-      if (input.message?.src !== "client") return host.turn(input, done);
-      decider.wanted = input.message.body["value"];
-      this.#proposed.add(decider.wanted);
-      host.turn(input, (outcome) => {
-        if ("messages" in outcome && outcome.messages[0]) this.#noteAttempt(id, outcome.messages[0].body, earlier);
-        done(outcome);
+    const [earlier, isRestart] = [this.#attempts.get(id) ?? [], this.#deciders.has(id)];
+    const decider: Decider = { wanted: null, hasDecided: false };
+    this.#deciders.set(id, decider);
+    let startMs: number | undefined;
+    const turn: Host["turn"] = ({ atMs, message }, done) => {
+      if (message?.src === observer)
+        return done({ messages: [{ src: id, dest: observer, body: { ...decider } }], wakeMs: null });
+      if (isRestart && startMs === undefined)
+        this.#narrate?.({ text: `${id} had saved ${excerptOf(saved)}.`, place: null });
+      startMs ??= atMs;
+      const isProposal = message?.src === "client";
+      if (isProposal) decider.wanted = message.body["value"];
+      if (isProposal) this.#proposed.add(decider.wanted);
+      // In this lab, both clocks of a node begin at 0 with each start.
+      const nowMs = atMs - startMs;
+      host.turn({ atMs: nowMs, clockMs: nowMs, message }, (outcome) => {
+        if ("error" in outcome) return done(outcome);
+        const { messages, wakeMs } = outcome;
+        if (isProposal && messages[0]) this.#noteAttempt(id, messages[0].body, earlier);
+        done({ ...outcome, wakeMs: wakeMs === null ? null : wakeMs - nowMs + atMs });
       });
     };
-    const decider: Decider = { ...host, turn, wanted: null, hasDecided: false };
-    this.#deciders.set(id, decider);
-    return decider;
+    return { ...host, turn };
   }
 
   /** Whether a node was asked since its last start, and has never decided. */
@@ -107,32 +122,47 @@ export class Decisions {
 /** The rules of a run that is played by hand. */
 export function decisionRules(learner: Learner): Rules {
   const rules = decisionRunRules(learner, narratorOfTrace(learner));
-  return { ...rules, requestsAt: () => ["A", "B"].map(offerOf), allowsRepeats: true, holdsOwnMessages: true };
+  return { ...rules, requestsAt: (node) => offersOf(node, ["A", "B"]), allowsRepeats: true, holdsOwnMessages: true };
 }
 
-/** The rules of a random run. In the end, each running node must have a decision if it was asked since its last start. */
+/** The rules of a check's run. In the end, each running node must have a decision if it was asked since its last start. */
 export function decisionRunRules(learner: Learner, narrate?: Narrate): RunRules {
   const decisions = new Decisions(learner, narrate);
   return {
     start: (start) => decisions.start(start),
     panelOf: (world, id) => ({ role: decisions.roleOf(id), ...savedLines(world.savedBy(id)) }),
     labelOf,
+    view: { type: "view" },
+    hasDuels: true,
     requestsAt(node, run) {
       const unused = unusedText(run, "value");
-      const textOf = (value: string) => `A client proposes "${value}" at ${node}.`;
-      return [unused, unused, unused, ""].map((value) => ({ ...offerOf(value), text: textOf(value) }));
+      return offersOf(node, [unused, unused, unused, ""]);
     },
     judge: () => decisions.problem,
-    judgeEnd({ views, dead }) {
+    judgeEnd({ views, dead }, isSettled) {
       const stuck = [...views.keys()].filter((id) => !dead.has(id) && decisions.isWaiting(id));
-      const problem = `The network is calm, but there is no decision at ${listed(stuck)}.`;
-      return stuck.length === 0 ? null : { problem, stuck };
+      const reason = isSettled ? "no message is on its way, and no timer runs" : "the nodes keep trying in vain";
+      const problem = `The network is calm, but there is no decision at ${listed(stuck)}: ${reason}.`;
+      return stuck.length === 0 ? null : { problem, stuck, isStorm: !isSettled };
     },
   };
 }
 
-function offerOf(value: string): Offer {
-  return { label: `propose ${value}`, client: "client", body: { type: "propose", value } };
+/** What clients can propose in a hostile run: a new value, or one of those that `proposal` chooses. */
+export function hostileOffers(node: string, run: PlayedRun): readonly Offer[] {
+  return offersOf(node, [unusedText(run, "value"), ...hostileValues]);
+}
+
+/** The step of a hostile run in which a client proposes this value. Default: a new one. */
+export function proposal(node: string, value?: string): Step {
+  return { kind: "request", node, offer: value === undefined ? 0 : 1 + hostileValues.indexOf(value) };
+}
+
+function offersOf(node: string, values: readonly string[]): readonly Offer[] {
+  return values.map((value) => {
+    const text = `A client proposes ${excerptOf(value)} at ${node}.`;
+    return { label: `propose ${value}`, text, client: "client", body: { type: "propose", value } };
+  });
 }
 
 /** The part of a panel that shows the first fields of a saved state. */

@@ -18,8 +18,7 @@ const setupOf = (shards: number, ...refusing: readonly string[]) => {
 };
 
 const timer = (run: FreeRun) => run.stepForTimer();
-/** The oldest message arrives. Without one, the next timer ends. */
-const next = (run: FreeRun) => (run.waiting[0] ? run.stepFor("deliver", run.waiting[0]) : timer(run));
+const next = (run: FreeRun) => run.nextStep();
 const lose = (run: FreeRun) => run.waiting[0] && run.stepFor("lose", run.waiting[0]);
 /** The message that `next` has delivered last arrives again. */
 const repeat = (run: FreeRun) => {
