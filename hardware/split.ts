@@ -41,7 +41,7 @@ function isSplit(bench: Bench, groups: readonly (readonly NodeName[])[], cables:
 }
 
 /** All subsets, smaller ones first. */
-function subsets(items: readonly string[]): readonly (readonly string[])[] {
+export function subsets(items: readonly string[]): readonly (readonly string[])[] {
   let all: (readonly string[])[] = [[]];
   for (const item of items) all = [...all, ...all.map((subset) => [...subset, item])];
   return all.toSorted((one, other) => one.length - other.length);

@@ -71,34 +71,23 @@ export function stepOf(moment: Moment, run: SmallRun, narrator: Narrator): Step 
 
 const fates = { late: "is late", lost: "is lost", repeated: "is duplicated", overdue: "is held up for a long time" };
 
+const outages = {
+  dies: { mark: "✝", label: "dies", deed: "dies" },
+  restarts: { mark: "↻", label: "restarts", deed: "restarts, without what it had not saved" },
+  down: { mark: "↻", label: "is down", deed: "is down for a long time, and loses what it had not saved" },
+};
+
 function surpriseStep(place: Place, { topic }: Narrator): Step {
-  switch (place.kind) {
-    case "late":
-    case "lost":
-    case "repeated":
-    case "overdue": {
-      const { by, message } = place.flight;
-      const text = capitalized(`${topic(message)} ${fates[place.kind]} on its way from ${by} to ${message.dest}.`);
-      return { node: by, mark: "", label: "", text };
-    }
-    case "cut": {
-      const { by, message } = place.flight;
-      const text = `The cable between ${by} and ${message.dest} is cut while ${topic(message)} is on it.`;
-      return { node: by, mark: "", label: "", text };
-    }
-    case "dies":
-      return { node: place.node, mark: "✝", label: "dies", text: `${place.node} dies.${lossText(place.lost)}` };
-    case "restarts": {
-      const text = `${place.node} restarts, without what it had not saved.${lossText(place.lost)}`;
-      return { node: place.node, mark: "↻", label: "restarts", text };
-    }
-    case "down": {
-      const text = `${place.node} is down for a long time, and loses what it had not saved.${lossText(place.lost)}`;
-      return { node: place.node, mark: "↻", label: "is down", text };
-    }
-    default:
-      return place satisfies never;
+  if ("node" in place) {
+    const { mark, label, deed } = outages[place.kind];
+    return { node: place.node, mark, label, text: `${place.node} ${deed}.${lossText(place.lost)}` };
   }
+  const { by, message } = place.flight;
+  const text =
+    place.kind === "cut"
+      ? `The cable between ${by} and ${message.dest} is cut while ${topic(message)} is on it.`
+      : capitalized(`${topic(message)} ${fates[place.kind]} on its way from ${by} to ${message.dest}.`);
+  return { node: by, mark: "", label: "", text };
 }
 
 function lossText(lost: readonly { readonly message: Message }[]): string {

@@ -29,8 +29,8 @@ export function playOfExchanges(
   exchanges: readonly Exchange[],
 ): Play {
   const messageIds = new MessageIds();
-  const sent = new Map<Asking, string>();
   for (const id of ids) messageIds.restart(id);
+  const sent = new Map<Asking, string>();
   const moves = exchanges.map((exchange): Move => {
     if ("arrivalOf" in exchange) return { kind: "deliver", message: sent.get(exchange.arrivalOf) ?? "" };
     const { node, body } = exchange;

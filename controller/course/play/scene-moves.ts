@@ -12,8 +12,8 @@ const clocks = { atMs: 0, clockMs: 0 };
 /** The run of a scene so far. */
 export function playOf({ ids, seed, firstLogs, actions }: RaftScene): Play {
   const messageIds = new MessageIds();
-  const sent = new Map<Message, string>();
   for (const id of ids) messageIds.restart(id);
+  const sent = new Map<Message, string>();
   const moves = actions.flatMap((action): Action | readonly Action[] => {
     switch (action.kind) {
       case "send": {

@@ -19,10 +19,8 @@ export type Cases<Case> = {
   readonly run: (learner: Learner, each: Case, all: Case[]) => Finding | null;
   /** Runs a failing case again, with what would slow the search, such as the learner's lines. Default: `run` has that. */
   readonly show?: (learner: Learner, each: Case) => Finding | null;
-  /** With `show`: a smaller case with the same problem. */
-  readonly shrink?: (learner: Learner, each: Case, problem: string) => Case;
   /** A random case, for labs whose code exchanges no messages that the shared search could schedule. */
-  readonly draw?: (random: Random, seed: number) => Case;
+  readonly draw?: (random: Random) => Case;
   /** Default: `in the 3rd of 7 cases`, where `nth` is `3rd`. */
   readonly found?: (nth: string, each: Case) => string;
   /** Default: `holds in all 7 cases`, where `counted` is `7 cases`. */
@@ -33,13 +31,11 @@ export type Cases<Case> = {
 
 /** Creates the check. */
 export function caseCheck<Case>(cases: Cases<Case>): Check {
-  const { noun = "case", run, show, shrink, draw, summary = (counted) => `holds in all ${counted}` } = cases;
+  const { noun = "case", run, show, draw, summary = (counted) => `holds in all ${counted}` } = cases;
 
   function shownFailure(learner: Learner, each: Case, first: Finding | null, found: string): Failure | null {
-    if (first === null || show === undefined) return failureOf(first, found, each);
-    const smaller = shrink?.(learner, each, first.problem) ?? each;
     // Code that uses `crypto` may not fail again.
-    return failureOf(show(learner, smaller), found, smaller) ?? failureOf(first, found, each);
+    return failureOf(first && (show?.(learner, each) ?? first), found, each);
   }
 
   return {
@@ -58,7 +54,7 @@ export function caseCheck<Case>(cases: Cases<Case>): Check {
       failureOf((show ?? run)(learner, again as Case, []), `the same ${noun} as before`, again),
     ...(draw && {
       trySeed(learner, seed) {
-        const each = draw(createRandom(seed), seed);
+        const each = draw(createRandom(seed));
         return shownFailure(learner, each, run(learner, each, []), `a random run, seed ${seed}`);
       },
     }),

@@ -17,7 +17,7 @@ import {
 import { listed, ordinal } from "../../base/words.ts";
 import { type Check, type Failure, type Problem, plainStory, type Sentence, stated } from "../check.ts";
 import { surpriseDrawing } from "../narration/surprise-drawing.ts";
-import { type Narrator, searchText, surpriseStory } from "../narration/surprise-story.ts";
+import { type Narrator, searchText, stepOf, surpriseStory } from "../narration/surprise-story.ts";
 import { type ByHand, smallRules } from "../play/small-rules.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
@@ -106,11 +106,9 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
   }
 
   function sentencesOf(run: SmallRun, moment: Moment): Sentence[] {
-    return surpriseStory(run, [moment], narrator).sentences.map((text) => ({
-      text,
-      place: lineOfMoment(moment),
-      ...(moment.kind === "surprise" && { isCause: true }),
-    }));
+    const step = stepOf(moment, run, narrator);
+    if (step === null) return [];
+    return [{ text: step.text, place: lineOfMoment(moment), ...(moment.kind === "surprise" && { isCause: true }) }];
   }
 
   function record(learner: Learner, run: SmallRun, again: Again) {

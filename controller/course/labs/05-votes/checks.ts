@@ -1,6 +1,7 @@
 /** Checks for three voting rules, which replace Raft's own in small elections and in random runs. */
 
 import { type Rules, rules } from "../../../../device/raft/index.ts";
+import { subsets } from "../../../../hardware/split.ts";
 import { count, grouped, listed } from "../../../base/words.ts";
 import type { Check } from "../../check.ts";
 import type { Rules as PlayRules } from "../../play/rules.ts";
@@ -129,7 +130,7 @@ export const singleLeaderElections: readonly Election[] = [3, 4, 5, 6].flatMap((
   const logs = Array.from({ length: size }, () => []);
   return [
     { logs: logs.map((log, place) => (place < size - deadMax ? log : null)), candidates: ["n1"], winner: "n1" },
-    ...subsetsOf(boardsOf(size).slice(2)).map((reversed) => ({ logs, candidates: ["n1", "n2"], reversed })),
+    ...subsets(boardsOf(size).slice(2)).map((reversed) => ({ logs, candidates: ["n1", "n2"], reversed })),
   ];
 });
 
@@ -173,12 +174,6 @@ function rulesOf(learner: Learner, id: string, isComplete: boolean): Rules {
     isLogUpToDate: isComplete ? caller.exported("isLogUpToDate", readBoolean) : rules.isLogUpToDate,
     majorityOf: caller.exported("majorityOf", readMajority),
   };
-}
-
-function subsetsOf(ids: readonly string[]): readonly (readonly string[])[] {
-  return Array.from({ length: 2 ** ids.length }, (_, subset) => {
-    return ids.filter((_id, place) => Math.floor(subset / 2 ** place) % 2 === 1);
-  });
 }
 
 /** The scene of an election. Its picture has the logs from before it. */

@@ -4,6 +4,7 @@ import type { Body, Handlers, Node } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { count } from "../../../base/words.ts";
 import type { Rules } from "../../play/rules.ts";
+import { requestTo } from "../../play/scene-moves.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Move, Play } from "../../trace/play.ts";
@@ -38,12 +39,7 @@ export function bankPlay(start: banks.Start, given: banks.BankCase): Play {
   const { places, before, hasMoreSnapshots, restartsLate } = given;
   const messageIds = new MessageIds();
   for (const id of ids) messageIds.restart(id);
-  const ask = (node: string, type: string, fields = {}): Move => ({
-    kind: "request",
-    client,
-    node,
-    body: { type, ...fields },
-  });
+  const ask = (node: string, type: string, fields = {}): Move => requestTo(node, { type, ...fields });
   const pass = (kind: "deliver" | "drop", dest: string, src = "log", type = "entry"): Move => ({
     kind,
     message: messageIds.of({ src, dest, body: { type } }),

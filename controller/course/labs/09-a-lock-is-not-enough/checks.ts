@@ -51,7 +51,10 @@ export function fenceCheck({ surprises, isSumChecked }: FenceOptions): Check {
   const caseOf = (payments: readonly (readonly number[])[], tokens = usualTokens): SmallCase => ({
     ids: [...holders.slice(0, payments.length), "store"],
     clients: payments.map((amounts, turn) =>
-      requestsOf(holders[turn] ?? "", tokens[turn] ?? 0, amounts, turn * silenceMaxMs),
+      amounts.map((amount, place) => {
+        const body = { type: "pay", token: tokens[turn], amount };
+        return { node: holders[turn] ?? "", body, pauseMs: place === 0 ? turn * silenceMaxMs : 0 };
+      }),
     ),
     surprises,
     restarting: ["store"],
@@ -131,18 +134,6 @@ function oldWrite(restarts: boolean, isSumChecked: boolean): LongCase {
       );
     },
   };
-}
-
-/** A client's payments, one after the other. */
-function requestsOf(
-  node: string,
-  token: number,
-  amounts: readonly number[],
-  startMs: number,
-): SmallCase["clients"][number] {
-  return amounts.map((amount, place) => {
-    return { node, body: { type: "pay", token, amount }, pauseMs: place === 0 ? startMs : 0 };
-  });
 }
 
 /** A client pays with the token that it has, or first takes the lock. It waits for the end of each payment. */

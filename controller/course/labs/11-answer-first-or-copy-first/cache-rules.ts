@@ -1,4 +1,4 @@
-/** Lab 11: the rules for playing the small cache by hand, and a case of the checks as moves. */
+/** Lab 11: the rules of the small cache, for runs by hand and random ones, and a case of the checks as moves. */
 
 import type { Body } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
@@ -8,6 +8,7 @@ import { requestTo } from "../../play/scene-moves.ts";
 import { Caller, callText } from "../../scenes/caller.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import type { Learner } from "../../script/learner.ts";
+import { narratorOfTrace } from "../../search/run-story.ts";
 import type { Move, Play } from "../../trace/play.ts";
 import type { TracedMachine } from "../../trace/trace.ts";
 import type { Write } from "../../types.ts";
@@ -18,8 +19,8 @@ import { ordersIn, ordersLost, tooManyLost } from "./losses.ts";
 const election = { type: "start_election" };
 const offeredWrites = [writeOf("orders", 1), writeOf("visits", 1), writeOf("visits", visitsMax)];
 
-/** The rules of one run. They judge only losses, since the user decides how long a copy takes. */
-export function cacheRules(learner: Learner): Rules {
+/** The rules of one run. They judge only losses, since the user or the scheduler decides how long a copy takes. */
+export function cacheRules(learner: Learner, narrate = narratorOfTrace(learner), mayLoseOrders = false): Rules {
   const terms = new Map<number, Leadership>();
   const nodes = new Map<string, CacheNode>();
   /** The results of the rule in this turn. Only the first call with each is shown, since a turn has many. */
@@ -28,7 +29,7 @@ export function cacheRules(learner: Learner): Rules {
     const mayAnswer = new Caller(learner, node.id).exported("mayAnswer", readBoolean);
     const started = new CacheNode(node, terms, (write) => {
       const result = mayAnswer(write);
-      if (!results.has(result)) learner.journal.recording?.tell(`${callText("mayAnswer", [write])} returns ${result}.`);
+      if (!results.has(result)) narrate({ text: `${callText("mayAnswer", [write])} returns ${result}.`, place: null });
       results.add(result);
       return result;
     });
@@ -42,13 +43,14 @@ export function cacheRules(learner: Learner): Rules {
     labelOf,
     panelOf(_world, id) {
       const node = nodes.get(id);
-      return node === undefined ? {} : panelOf(node, lossIn(terms));
+      return node === undefined ? {} : panelOf(node, lossIn(terms, mayLoseOrders));
     },
     requestsAt(id) {
       const requests = nodes.get(id)?.leadership ? offeredWrites : [election];
-      return requests.map((body) => ({ label: labelOf(body), body, client: "c1" }));
+      const textOf = (body: Body) => (body === election ? `${id} starts an election.` : `${id} gets ${labelOf(body)}.`);
+      return requests.map((body) => ({ label: labelOf(body), text: textOf(body), body, client: "c1" }));
     },
-    judge: () => lossIn(terms)?.problem ?? null,
+    judge: () => lossIn(terms, mayLoseOrders)?.problem ?? null,
   };
 }
 
@@ -74,11 +76,11 @@ export function cachePlay(shopCase: ShopCase, { applied = Number.POSITIVE_INFINI
 type Loss = { readonly lost: readonly Applied[]; readonly problem: string };
 
 /** The answered writes of one term that the latest leader lacks, if the shop cannot afford that. */
-function lossIn(terms: ReadonlyMap<number, Leadership>): Loss | null {
+function lossIn(terms: ReadonlyMap<number, Leadership>, mayLoseOrders: boolean): Loss | null {
   const kept = new Set(terms.get(Math.max(...terms.keys()))?.writes);
   for (const { leader, answered } of terms.values()) {
     const lost = answered.filter((write) => !kept.has(write));
-    const problem = tooManyLost(lost, leader) ?? ordersLost(lost, leader);
+    const problem = tooManyLost(lost, leader) ?? (mayLoseOrders ? null : ordersLost(lost, leader));
     if (problem !== null) return { lost, problem };
   }
   return null;

@@ -1,11 +1,12 @@
 /** A shop that counts in the cache of three simulated boards. It runs beside the cache's leader, whose cable is then cut. */
 
 import { createGateway, redis } from "../../../../device/gateway/redis/protocol.ts";
-import { encodeRequest, type Reply, ReplyParser, type Request } from "../../../../device/gateway/redis/resp/index.ts";
+import type { Reply, Request } from "../../../../device/gateway/redis/resp/index.ts";
 import { redisRules } from "../../../../device/gateway/redis/rules.ts";
 import { cacheDefaults } from "../../../../device/gateway/redis/settings.ts";
 import { CacheMachine } from "../../../../device/machine/cache/index.ts";
 import type { ServiceGateway } from "../../../../sim/cluster/board-ports.ts";
+import { Exchanges } from "../../../../sim/services/cache/exchanges.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { ServiceBoards } from "../../scenes/service-boards.ts";
 import type { Write } from "../../types.ts";
@@ -91,8 +92,6 @@ function sendLoad(shop: Shop, { visits, roundsBefore, roundsAfter }: ShopCase, s
   return { sent, lost, successor: shop.leader, applied: shop.applied };
 }
 
-type Connection = (request: Request, onReply: (reply: Reply | undefined) => void) => void;
-
 class Shop {
   /** The board that began to lead the cache last. */
   leader = "";
@@ -100,7 +99,7 @@ class Shop {
   applied = 0;
   readonly boards: ServiceBoards;
   /** The connections to n1 without an open request. As in a client's pool, a request that finds none opens another. */
-  readonly #idle: Connection[] = [];
+  readonly #idle: Exchanges[] = [];
 
   constructor(createRule: (board: string) => Rule, seed: number) {
     const part = { createMachine: () => new CacheMachine(), gateway: this.#gatewayWith(createRule) };
@@ -111,7 +110,7 @@ class Shop {
     const sent: Sent = { key, isBeforeCut, waitUs: Number.POSITIVE_INFINITY, value: 0 };
     const sentUs = this.boards.world.nowUs;
     const connection = this.#idle.pop() ?? this.#open("n1");
-    connection(["INCR", key], (reply) => {
+    connection.ask([["INCR", key]], ([reply]) => {
       if (typeof reply !== "number") return;
       sent.waitUs = this.boards.world.nowUs - sentUs;
       sent.value = reply;
@@ -123,29 +122,19 @@ class Shop {
   /** Sends a request to a board until the cache's leader answers it. */
   call(board: string, request: Request): Reply {
     for (const endUs = this.boards.world.nowUs + patienceUs; this.boards.world.nowUs < endUs; ) {
-      const replies: (Reply | undefined)[] = [];
-      this.#open(board)(request, (reply) => replies.push(reply));
-      while (replies.length === 0 && this.boards.world.nowUs < endUs) this.boards.pass(roundUs);
-      const [reply] = replies;
+      const connection = this.#open(board);
+      connection.ask([request], () => undefined);
+      while (connection.isWaiting) this.boards.pass(roundUs);
+      const [reply] = connection.replies;
       if (typeof reply === "number" || Array.isArray(reply)) return reply;
     }
     throw new Error(`The cache does not answer ${request[0]} at ${board}.`);
   }
 
-  /** The reply is `undefined` if the board closes the connection. */
-  #open(board: string): Connection {
-    const parser = new ReplyParser();
-    let receive: Parameters<Connection>[1] = () => undefined;
-    const stream = this.boards.connect?.(board, board, {
-      received(bytes) {
-        for (const reply of parser.add(bytes)) receive(reply);
-      },
-      closed: () => receive(undefined),
-    });
-    return (request, onReply) => {
-      receive = onReply;
-      stream?.write(encodeRequest(request));
-    };
+  #open(board: string): Exchanges {
+    const connection = new Exchanges(this.boards.placeBeside(board), patienceUs, () => undefined);
+    connection.connect();
+    return connection;
   }
 
   /** The boards' own gateway in the mode `best-effort`, with the rule in the place of `lagMax`. */

@@ -2,12 +2,13 @@
 
 import { count, seconds } from "../../../base/words.ts";
 import { type Pictured, pictured } from "../../../experiment/report/figure.ts";
-import { type Check, plainStory, usualSeeds } from "../../check.ts";
+import { type Check, plainStory } from "../../check.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { caseCheck, type Finding } from "../../scenes/cases.ts";
 import { readBoolean } from "../../scenes/results.ts";
 import { playgroundOf } from "../../scenes/tracing.ts";
 import type { Learner } from "../../script/learner.ts";
+import { withRandomRuns } from "../../search/random-runs.ts";
 import { branchOf, type Play } from "../../trace/play.ts";
 import type { Recording } from "../../trace/recording.ts";
 import { cachePlay, cacheRules } from "./cache-rules.ts";
@@ -27,6 +28,7 @@ import { ordersIn, ordersLost, tooManyLost } from "./losses.ts";
 const waitUsMax = 3_000;
 
 const usual: ShopCase = { seed: 1, visits: visitsMax, roundsBefore: 4, roundsAfter: 25 };
+const calm = cachePlay({ ...usual, roundsBefore: 1, roundsAfter: 0 });
 
 const cases: readonly ShopCase[] = [
   // The first write after the cut is an order.
@@ -35,6 +37,8 @@ const cases: readonly ShopCase[] = [
   { seed: 2, visits: 8, roundsBefore: 29, roundsAfter: 6 },
   // The load goes on until n1 has stepped down, which outlasts a rule that stops waiting.
   { ...usual, roundsAfter: 60 },
+  // Under a light load, a few slow visits are a large part.
+  { seed: 3, visits: 1, roundsBefore: 11, roundsAfter: 3 },
 ];
 
 /** Each returns what is wrong with a run, or `null`. */
@@ -56,24 +60,27 @@ const judges = {
 
 /** The check of one promise. */
 export function cacheCheck(promise: keyof typeof judges): Check {
-  const check = caseCheck({
+  const small = caseCheck({
     list: () => cases,
     run: (learner, each) => runCase(learner, each, promise),
-    draw({ between }, seed) {
-      return { seed, visits: between(1, visitsMax + 1), roundsBefore: between(2, 12), roundsAfter: between(1, 20) };
-    },
     pictureOf(learner) {
       const run = runOf(learner, usual);
       return promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
     },
   });
-  return {
-    ...check,
-    playing: { usual: cachePlay({ ...usual, roundsBefore: 1, roundsAfter: 0 }), rulesOf: cacheRules },
+  const check: Check = {
+    ...small,
+    playing: { usual: calm, rulesOf: (learner) => cacheRules(learner) },
     runAgain: (learner, again) => runRule(learner, again as ShopCase),
-    // A case takes a tenth of a second.
-    seeds: { ...usualSeeds, late: 10 },
   };
+  // The scheduler decides how long a copy takes, so its runs show only losses.
+  if (promise === "quick-answers") return check;
+  return withRandomRuns(check, {
+    runs: { early: 0, late: 200 },
+    setups: [{ ids: calm.ids, stepsMax: 80, requestsMax: 30 }],
+    faults: ["lose", "restart"],
+    rulesOf: (learner, _setup, narrate) => cacheRules(learner, narrate, promise === "few-lost"),
+  });
 }
 
 function runCase(learner: Learner, shopCase: ShopCase, promise: keyof typeof judges): Finding | null {

@@ -1,22 +1,14 @@
 /** One partition on five simulated boards, and a producer beside its leader. Plays a list of sends and faults. */
 
-import {
-  type ApiName,
-  apis,
-  decodeResponse,
-  encodeRequest,
-  errors,
-  FrameSplitter,
-  type RequestInput,
-  type ResponseBody,
-} from "../../../../device/gateway/kafka/codec/index.ts";
-import { KafkaGateway, kafkaDefaults, limits } from "../../../../device/gateway/kafka/index.ts";
+import { type ApiName, apis, errors } from "../../../../device/gateway/kafka/codec/index.ts";
+import { KafkaGateway, kafkaDefaults } from "../../../../device/gateway/kafka/index.ts";
 import { GroupsMachine } from "../../../../device/machine/groups/index.ts";
 import { TopicsMachine } from "../../../../device/machine/topics/index.ts";
 import { writeBatch } from "../../../../device/partitions/batch/index.ts";
 import type { Log } from "../../../../device/partitions/log/index.ts";
 import { encodeUtf8 } from "../../../../device/utf8.ts";
 import type { World } from "../../../../sim/cluster/world.ts";
+import { Connection } from "../../../../sim/services/event-log/clients/connection.ts";
 import type { ServicePart } from "../../../../sim/services/service.ts";
 import { listed } from "../../../base/words.ts";
 import type { LogRow } from "../../../experiment/report/figure.ts";
@@ -161,7 +153,9 @@ class LogBench {
       writeBatch([{ timestamp: this.#world.board(leader).wallMs, key: null, value: encodeUtf8(value) }]),
     ];
     const topics = [{ name: topic, partitions: [{ partition: 0, records }] }];
-    this.#ask(leader, "produce", { acks: acks === "all" ? -1 : acks, timeoutMs: 30_000, topics }, (response) => {
+    const request = { acks: acks === "all" ? -1 : acks, timeoutMs: 30_000, topics };
+    this.#connect(leader).ask({ board: leader }, "produce", request, (response) => {
+      if (response === null) return;
       const error = response.topics[0]?.partitions[0]?.error;
       if (error === errors.none) this.#done.push(value);
       this.#answers.push([
@@ -264,7 +258,7 @@ class LogBench {
     runUntil(() => this.#world.leader !== null);
     // Boards register only after a client's first request.
     const controller = this.#world.leader?.name ?? "";
-    this.#ask(controller, "metadata", { topics: [], allowAutoTopicCreation: false }, () => undefined);
+    this.#connect(controller).send(controller, "metadata", { topics: [], allowAutoTopicCreation: false });
     runUntil(() => this.#metadata()?.boards.filter(({ isFenced }) => !isFenced).length === this.#world.boards.length);
     const numbers = replicas.map((board) => this.#metadata()?.boardNamed(board)?.number ?? 0);
     const created = {
@@ -274,26 +268,18 @@ class LogBench {
       assignments: [{ partition: 0, replicas: numbers }],
       configs: [{ name: "min.insync.replicas", value: String(this.#cell.minIsr) }],
     };
-    this.#ask(controller, "createTopics", { topics: [created], timeoutMs: 1_000 }, () => undefined);
+    this.#connect(controller).send(controller, "createTopics", { topics: [created], timeoutMs: 1_000 });
     runUntil(() => this.#roles().leader !== null);
   }
 
-  /** Sends a request on a connection of its own, from beside the board. */
-  #ask<Name extends ApiName>(
-    board: string,
-    name: Name,
-    body: RequestInput<Name>,
-    done: (response: ResponseBody<Name>) => void,
-  ): void {
-    const header = { name, version: apis[name].last, correlationId: 1, clientId: "lab" };
-    const splitter = new FrameSplitter(limits.frameBytes);
-    const received = (bytes: Uint8Array): void => {
-      for (const frame of splitter.add(bytes)) {
-        const response = decodeResponse(header, frame);
-        if (response !== null) done(response);
-      }
-    };
-    this.#boards.connect?.(board, board, { received, closed: () => undefined }).write(encodeRequest(header, body));
+  /** A new connection from beside a board. No run lasts until its requests time out. */
+  #connect(board: string): Connection {
+    const versionOf = (name: ApiName) => apis[name].last;
+    return new Connection({
+      place: this.#boards.placeBeside(board),
+      versionOf,
+      workload: { retryAfterUs: 100 * waitUs },
+    });
   }
 
   #port(): ServicePart {

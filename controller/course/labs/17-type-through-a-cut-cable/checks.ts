@@ -1,19 +1,20 @@
 /** Checks of data types whose copies change on both sides of a cut, and merge later. */
 
-import { createRandom } from "../../../../device/random.ts";
 import { count } from "../../../base/words.ts";
 import { type Check, type Failure, outcomeOf } from "../../check.ts";
 import { caseCheck, failureOf } from "../../scenes/cases.ts";
 import { type LongCase, neededOf, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
+import { withRandomRuns } from "../../search/random-runs.ts";
 import { longCut, longLine, type Shorten } from "./long-merges.ts";
 import { mergeRules, usualMerge } from "./merge-rules.ts";
-import { runSteps, type Step, type TypeName, types } from "./merge-run.ts";
+import { actorsOf, runSteps, type Step, type TypeName, types } from "./merge-run.ts";
 import { searched, searchMerges } from "./merge-search.ts";
 
 const stepsMax = 4;
-const larger = { nodes: 3, steps: 12 };
-const largest = { nodes: 12, steps: 30 };
+const nodesMax = 12;
+const few = { ids: actorsOf(3), given: 3, stepsMax: 80, requestsMax: 40 };
+const many = { ids: actorsOf(nodesMax), given: nodesMax, stepsMax: 140, requestsMax: 70 };
 
 type MergeCase = { readonly nodes: number; readonly steps: readonly Step[] };
 
@@ -21,12 +22,10 @@ type MergeCase = { readonly nodes: number; readonly steps: readonly Step[] };
 export function mergeCheck(name: TypeName): Check {
   const type = types[name];
 
-  const play = (learner: Learner, { nodes, steps }: MergeCase) => runSteps(learner, name, nodes, (_, at) => steps[at]);
-
   /** Plays steps. A failure shows only those that it needs. */
   function smallestFailure(learner: Learner, nodes: number, all: readonly Step[], found: string): Failure | null {
     const failureIn = (steps: readonly Step[]) =>
-      failureOf(play(learner, { nodes, steps }).finding, found, { nodes, steps });
+      failureOf(runSteps(learner, name, nodes, steps).finding, found, { nodes, steps });
     const first = failureIn(all);
     return first && (failureIn(neededOf(all, (steps) => failureIn(steps) !== null)) ?? first);
   }
@@ -34,7 +33,7 @@ export function mergeCheck(name: TypeName): Check {
   const ofTwo = caseCheck<MergeCase>({
     list: () => [{ nodes: 2, steps: [] }],
     run(learner, each, all) {
-      const { finding, next } = play(learner, each);
+      const { finding, next } = runSteps(learner, name, each.nodes, each.steps);
       if (each.steps.length < stepsMax) all.push(...next.map((step) => ({ nodes: 2, steps: [...each.steps, step] })));
       return finding;
     },
@@ -54,18 +53,6 @@ export function mergeCheck(name: TypeName): Check {
       const ofMore = `selected runs of ${searched.nodes} with up to ${count(deep.steps, "step")}`;
       return outcomeOf(deep.failure, `${summary}, and in ${ofMore}`);
     },
-    seeds: { early: 60, late: 140, text: "random runs" },
-    trySeed(learner, seed) {
-      const random = createRandom(seed);
-      const { nodes, steps: length } = seed % 4 === 0 ? largest : larger;
-      const steps: Step[] = [];
-      const { finding } = runSteps(learner, name, nodes, (next, place) => {
-        if (place < length) steps.push(random.pick(next()));
-        return steps[place];
-      });
-      const found = `a random run, seed ${seed}`;
-      return finding && (smallestFailure(learner, nodes, steps, found) ?? failureOf(finding, found, { nodes, steps }));
-    },
   };
   // Without a separator, edit 11 of n1 and edit 1 of n11 get the same name.
   const similarNames: LongCase = {
@@ -73,7 +60,7 @@ export function mergeCheck(name: TypeName): Check {
     run(learner, length) {
       const steps = Array.from({ length }, (_, at): Step => ["n1", ...type.addition(at + 1)]);
       const others = type.actionsAt("", 0).map((action): Step => ["n11", ...action]);
-      return smallestFailure(learner, largest.nodes, [...steps, ...others], "in a long case");
+      return smallestFailure(learner, nodesMax, [...steps, ...others], "in a long case");
     },
   };
   const unusualItems = withUnusualTexts((learner, one, other) => {
@@ -82,6 +69,10 @@ export function mergeCheck(name: TypeName): Check {
   });
   const shorten: Shorten = (learner, steps) => smallestFailure(learner, 3, steps, "in a long case");
   const own = { counter: [], list: [unusualItems], text: [longLine] }[name];
-  const long = [longCut(name, shorten), similarNames, ...own];
-  return withLongCases(small, long);
+  return withRandomRuns(withLongCases(small, [longCut(name, shorten), similarNames, ...own]), {
+    runs: { early: 60, late: 140 },
+    setups: [many, few, few, few],
+    faults: ["repeat"],
+    rulesOf: (learner, setup, narrate) => mergeRules(learner, name, setup, narrate),
+  });
 }

@@ -2,7 +2,6 @@
 
 import { count } from "../../../base/words.ts";
 import { beat } from "../../judge/pulse.ts";
-import { askToSend, type Exchange, playOfExchanges } from "../../play/exchanges.ts";
 import { type Finding, findingOf } from "../../scenes/cases.ts";
 import { type LongCase, sizesUpTo, yearMs } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
@@ -11,9 +10,9 @@ import {
   type Action,
   createPair,
   edited,
-  editRequest,
   letterOf,
-  type Pair,
+  pairAt,
+  playOfSteps,
   type Step,
   sizeOf,
   type TypeName,
@@ -31,11 +30,10 @@ const shortenedSizeMax = 12;
 export const longLine: LongCase = {
   sizes: [120],
   run(learner, length) {
-    const run = new LongRun(learner, "text", 2);
-    const n1 = run.start("n1");
+    const run = startRun(learner, "text", 2);
     const letters = Array.from({ length }, (_, at) => letterOf(at));
-    for (const edit of letters.entries()) run.edit(n1, ["insert", ...edit]);
-    const [shown, typed] = [n1.copy.value(), letters.join("")];
+    for (const edit of letters.entries()) run.take(["n1", "insert", ...edit]);
+    const [shown, typed] = [run.shownAt("n1"), letters.join("")];
     const problem = shown === typed ? null : `n1 shows ${textOf(shown)}, but "${typed}" is right.`;
     return run.finding(problem, [`A person at n1 types ${length} letters, each at the end of the text.`]);
   },
@@ -47,94 +45,71 @@ export function longCut(name: TypeName, shorten: Shorten): LongCase {
   return {
     sizes: sizesUpTo(150),
     run(learner, size) {
-      const run = new LongRun(learner, name, 3);
-      const [n1, n2, n3] = [run.start("n1"), run.start("n2"), run.start("n3")];
+      const run = startRun(learner, name, 3);
       const story: string[] = [];
 
-      function editInCut(actionOf: (number: number) => Action, deed: string, expected: number): string | null {
+      function editInCut(
+        actionOf: (number: number) => Action,
+        deed: string,
+        expected: number,
+        years: number,
+      ): string | null {
         let typed = "";
         for (let number = 1; number <= size; number += 1) {
           const action = actionOf(number);
-          run.edit(n1, action);
+          run.take(["n1", ...action]);
           if (action[0] === "insert") typed = edited(typed, ["n1", ...action]);
         }
-        for (let round = 0; round < size; round += 1) run.exchange(n1, n3);
-        run.passYear([n1, n2, n3]);
-        run.exchange(n1, n3);
-        run.exchange(n2, n1);
+        for (let round = 0; round < size; round += 1) run.exchange("n1", "n3");
+        for (const id of run.ids) run.take([id, "wait", years]);
+        run.exchange("n1", "n3");
+        run.exchange("n2", "n1");
         story.push(
           `n2 is cut off for a year. People at n1 ${deed}, and n1 and n3 exchange copies ${size} times.`,
           "The cable is repaired. n1 receives the copy of n2, and n2 that of n1.",
         );
-        const wrong = [n1, n2, n3].find(({ copy }) => sizeOf(copy.value()) !== expected);
+        const wrong = run.ids.find((id) => sizeOf(run.shownAt(id)) !== expected);
         if (wrong !== undefined)
-          return `${wrong.node.id} shows ${count(sizeOf(wrong.copy.value()), unit)} instead of ${expected}.`;
-        const isMixed = name === "text" && n2.copy.value() !== typed;
-        return isMixed ? `n2 shows ${textOf(n2.copy.value())}, but "${typed}" is right.` : null;
+          return `${wrong} shows ${count(sizeOf(run.shownAt(wrong)), unit)} instead of ${expected}.`;
+        const isMixed = name === "text" && run.shownAt("n2") !== typed;
+        return isMixed ? `n2 shows ${textOf(run.shownAt("n2"))}, but "${typed}" is right.` : null;
       }
 
       const problem =
-        editInCut(addition, `add ${count(size, unit)}`, size) ??
-        (removal === undefined ? null : editInCut(removal, "remove them all", 0));
-      const shortened = problem !== null && size <= shortenedSizeMax ? shorten(learner, run.steps) : null;
+        editInCut(addition, `add ${count(size, unit)}`, size, 1) ??
+        (removal === undefined ? null : editInCut(removal, "remove them all", 0, 2));
+      const timeless = run.steps.filter(([, method]) => method !== "wait");
+      const shortened = problem !== null && size <= shortenedSizeMax ? shorten(learner, timeless) : null;
       return shortened ?? run.finding(problem, story);
     },
   };
 }
 
-/** Acts on the learner's copies, and notes how to repeat that. */
-class LongRun {
-  /** Without the passing of time. */
-  readonly steps: Step[] = [];
-  readonly #learner: Learner;
-  readonly #name: TypeName;
-  readonly #ids: readonly string[];
-  readonly #taken: Exchange[] = [];
-  #years = 0;
+/** Starts a run that takes steps on the learner's copies alone. */
+function startRun(learner: Learner, name: TypeName, nodes: number) {
+  const ids = boardsOf(nodes);
+  const pairs = new Map(ids.map((id) => [id, createPair(learner, name, id, nodes)]));
+  const steps: Step[] = [];
 
-  constructor(learner: Learner, name: TypeName, nodes: number) {
-    this.#learner = learner;
-    this.#name = name;
-    this.#ids = boardsOf(nodes);
-  }
-
-  start(id: string): Pair {
-    return createPair(this.#learner, this.#name, id, this.#ids);
-  }
-
-  edit({ node, copy }: Pair, action: Action): void {
-    const [method, ...given] = action;
+  function take(step: Step): void {
+    const [id, method, ...given] = step;
+    const { copy } = pairAt(pairs, id);
     beat();
-    this.steps.push([node.id, ...action]);
-    this.#taken.push({ node: node.id, body: editRequest(action) });
-    copy.edit(method, given);
+    steps.push(step);
+    if (method === "merge") copy.merge(pairAt(pairs, String(given[0])).copy.state());
+    else if (method === "wait") copy.advance(Number(given[0]) * yearMs);
+    else copy.edit(method, given);
   }
 
-  /** `other` receives the copy of `one`, and then the other way round. */
-  exchange(one: Pair, other: Pair): void {
-    beat();
-    this.#send(one, other);
-    this.#send(other, one);
+  function exchange(one: string, other: string): void {
+    take([other, "merge", one]);
+    take([one, "merge", other]);
   }
 
-  passYear(pairs: readonly Pair[]): void {
-    this.#years += 1;
-    for (const { node, copy } of pairs) {
-      this.#taken.push({ node: node.id, body: { type: "wait", years: this.#years } });
-      copy.advance(this.#years * yearMs);
-    }
+  function finding(problem: string | null, story: readonly string[]): Finding | null {
+    const found = findingOf(problem, story);
+    return found && { ...found, play: learner.tracedLines && playOfSteps(nodes, steps) };
   }
 
-  finding(problem: string | null, story: readonly string[]): Finding | null {
-    const [ids, finding] = [this.#ids, findingOf(problem, story)];
-    const play = this.#learner.tracedLines && playOfExchanges(ids, ids.length, "copy", this.#taken);
-    return finding && { ...finding, play };
-  }
-
-  #send(from: Pair, to: Pair): void {
-    const asking = askToSend(from.node.id, to.node.id);
-    this.steps.push([to.node.id, "merge", from.node.id]);
-    this.#taken.push(asking, { arrivalOf: asking });
-    to.copy.merge(from.copy.state());
-  }
+  return { ids, steps, take, exchange, finding, shownAt: (id: string) => pairAt(pairs, id).copy.value() };
 }

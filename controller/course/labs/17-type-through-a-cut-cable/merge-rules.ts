@@ -8,12 +8,13 @@ import { orStop, Stop } from "../../scenes/caller.ts";
 import { yearMs } from "../../scenes/long-case.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import type { Learner } from "../../script/learner.ts";
+import type { Narrate, Setup } from "../../search/scenario.ts";
 import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import * as copies from "./merge-run.ts";
 
 /** The rules of one run. `given` is the number of all nodes, of which only `ids` act. */
-export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given }: Play): Rules {
+export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given }: Setup, narrate?: Narrate): Rules {
   const { journal } = learner;
   const pairs = new Map<string, copies.Pair>();
   const shownAt = (id: string) => pairs.get(id)?.value ?? "";
@@ -21,13 +22,14 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
   let problem: string | null = null;
 
   const program: Program = (node) => {
-    const pair = copies.createPair(learner, name, node.id, boardsOf(Number(given)));
+    const pair = copies.createPair(learner, name, node.id, Number(given));
     pairs.set(node.id, pair);
     problem ??= copies.problemOfNew(name, pair);
 
     function take(step: copies.Step, sender?: copies.Sent): void {
       const before = pair.value;
       copies.apply(pair, step, sender);
+      narrate?.({ text: `${node.id} shows ${copies.textOf(pair.value)}.`, place: null });
       problem ??= copies.problemOf(pair, before, sender, step);
     }
 
@@ -65,7 +67,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
     panelOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
     labelOf,
     inOwnWords: ({ id: _id, years: _years, ...body }) => body,
-    requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, shownAt(node), run)],
+    requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, node, shownAt(node), run)],
     judge: () => problem,
     allows: () => false,
     allowsRepeats: true,
@@ -85,12 +87,15 @@ export function usualMerge(name: copies.TypeName): Omit<Play, "seed"> {
 }
 
 /** The model of a text cannot tell equal letters apart. So each edit has a new letter, and none follows a repeated one. */
-function editOffers(name: copies.TypeName, shown: copies.Value, { calls }: PlayedRun): readonly Offer[] {
+function editOffers(name: copies.TypeName, node: string, shown: copies.Value, { calls }: PlayedRun): Offer[] {
   const typed = calls.flatMap(({ body }) => body["action"]?.[2] ?? []);
   const unused = [...copies.alphabet].findIndex((letter) => !typed.includes(letter));
   if (unused < 0 || new Set(typed).size < typed.length) return [];
-  const requests = copies.types[name].actionsAt(shown, unused).map(copies.editRequest);
-  return requests.map((body) => ({ label: labelOf(body), body }));
+  const { actionsAt, describe } = copies.types[name];
+  return actionsAt(shown, unused).map((action) => {
+    const body = copies.editRequest(action);
+    return { label: labelOf(body), text: `${describe([node, ...action])}.`, body };
+  });
 }
 
 function labelOf({ type, to, action }: Body): string {

@@ -2,21 +2,25 @@
 
 import { growOnlyCounter, observedRemoveSet } from "../../../../device/algorithms/crdt/index.ts";
 import type { Json } from "../../../../device/json.ts";
-import { type Body, type Node, startProgram, type Turns } from "../../../../device/node/index.ts";
+import { type Body, type Node, startProgram } from "../../../../device/node/index.ts";
 import { shortened } from "../../../base/words.ts";
 import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
 import type { Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { askToSend, type Exchange, playOfExchanges } from "../../play/exchanges.ts";
-import { Caller, orStop, problemOfRun, Stop } from "../../scenes/caller.ts";
+import { Caller, problemOfRun } from "../../scenes/caller.ts";
 import type { Finding } from "../../scenes/cases.ts";
 import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { copyFromLearner, type Learner } from "../../script/learner.ts";
 import { substitutesOfNode } from "../../script/missing-globals.ts";
+import type { Play } from "../../trace/play.ts";
 import type { Counter, List, Mergeable } from "../../types.ts";
 
-/** A person calls a method at a node, or `merge` with the name of the node whose copy arrives. */
+/**
+ * A person calls a method at a node. `merge` has the node whose copy arrives and, for an old copy, the index of the step after
+ * which it was sent. `wait` has the number of years since the start.
+ */
 export type Step = readonly [node: string, method: string, ...given: (string | number)[]];
 
 /** A step without its node. */
@@ -150,96 +154,100 @@ type LearnersCopy = Copy & {
 };
 
 /** A node with the learner's copy and a correct one. */
-export type Pair = { readonly node: Node; readonly copy: LearnersCopy; readonly model: Copy; value: Value };
+export type Pair = { readonly id: string; readonly copy: LearnersCopy; readonly model: Copy; value: Value };
 
 /**
- * Takes the steps that `choose` returns, until it returns `undefined`. Then the cables are healed, and each node
- * receives every other node's copy twice, and then, late, each earlier state of it.
- * Stops at the first step after which a node shows a wrong value.
+ * Takes the steps. Then the cables are healed, and each node receives every other node's copy twice, and then, late, each
+ * earlier state of it. Stops at the first step after which a node shows a wrong value.
  */
-export function runSteps(
-  learner: Learner,
-  name: TypeName,
-  nodes: number,
-  choose: (next: () => readonly Step[], place: number) => Step | undefined,
-): Run {
+export function runSteps(learner: Learner, name: TypeName, nodes: number, steps: readonly Step[]): Run {
   beat();
   learner.journal.clear();
   const type = types[name];
-  const all = boardsOf(nodes);
-  // Of many nodes, only the first two and the last two act, which keeps a story short.
-  const ids = all.filter((_, place) => place < 2 || place >= nodes - 2);
+  const ids = actorsOf(nodes);
   const pairs = new Map<string, Pair>();
   const events: FigureEvent[] = [];
   const story: Sentence[] = [];
-  const taken: Exchange[] = [];
+  const taken: Step[] = [];
+  /** By index of an edit: the state after it. */
+  const earlier = new Map<unknown, Sent>();
 
-  const next = () => {
-    const actions = [...pairs].flatMap(([id, { value }]) =>
-      type.actionsAt(value, story.length).map((action): Step => [id, ...action]),
-    );
-    return story.length === 0 ? actions : [...actions, ...exchanges(ids)];
-  };
-
-  /** The state after each edit. */
-  const earlier = new Map<Sent, Exchange>();
-
-  function take(step: Step, late?: Sent): string | null {
-    const [id, method, ...given] = step;
-    const pair = pairs.get(id);
-    if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
+  function take(step: Step): string | null {
+    const [id, method, from, edit] = step;
+    const pair = pairAt(pairs, id);
     const before = pair.value;
-    const other = method === "merge" ? pairs.get(String(given[0])) : undefined;
-    const asking = other ? askToSend(other.node.id, id) : { node: id, body: editRequest([method, ...given]) };
-    // An old copy has been on its way since its edit.
-    const edit = late && earlier.get(late);
-    taken.splice(edit ? taken.indexOf(edit) + 1 : taken.length, 0, asking);
-    if (other) taken.push({ arrivalOf: asking });
-    const sender = late ?? (other && sentBy(other));
-    const event = sender ? `${id} receives ${late ? "an old" : "the"} copy of ${sender.from}` : type.describe(step);
-    const note = (text: string) => story.push({ text, place: null });
-    const stop = orStop(() => apply(pair, step, sender));
-    if (stop instanceof Stop) {
-      note(`${event}.`);
-      throw stop;
-    }
+    taken.push(step);
+    const sender = method === "merge" ? (earlier.get(edit) ?? sentBy(pairAt(pairs, String(from)))) : undefined;
+    const event = sender
+      ? `${id} receives ${earlier.has(edit) ? "an old" : "the"} copy of ${from}`
+      : type.describe(step);
+    // This sentence stays as it is if the code fails.
+    story.push({ text: `${event}.`, place: null });
+    apply(pair, step, sender);
     const shown = textOf(pair.value);
     events.push({ node: id, mark: sender === undefined ? "●" : "▶", text: shown });
-    note(`${event}. It shows ${shown}.`);
-    if (sender === undefined) earlier.set(sentBy(pair), asking);
+    story.splice(-1, 1, { text: `${event}. It shows ${shown}.`, place: null });
+    if (sender === undefined) earlier.set(taken.length - 1, sentBy(pair));
     return problemOf(pair, before, sender, step);
   }
 
-  let possible: readonly Step[] = [];
+  let next: readonly Step[] = [];
   const problem = problemOfRun({ story }, () => {
-    for (const id of ids) pairs.set(id, createPair(learner, name, id, all));
+    for (const id of ids) pairs.set(id, createPair(learner, name, id, nodes));
     for (const [id, pair] of pairs) {
       const problem = problemOfNew(name, pair);
       if (problem === null) continue;
       story.push({ text: `${id} starts. It shows ${textOf(pair.value)}.`, place: null });
       return problem;
     }
-    for (let step = choose(next, 0); step !== undefined; step = choose(next, story.length)) {
-      if (!isPossible(step, pairs.get(step[0])?.value ?? "")) return null;
+    for (const step of steps) {
+      if (!isPossible(step, pairAt(pairs, step[0]).value)) return null;
       const problem = take(step);
       if (problem !== null) return problem;
     }
-    possible = next();
-    const current = story.length === 0 ? [] : exchanges(ids).map((step) => ({ step, late: undefined }));
-    const old = [...earlier.keys()].flatMap((late) =>
-      exchanges(ids)
-        .filter(([, , from]) => from === late.from)
-        .map((step) => ({ step, late })),
+    const merges = steps.length === 0 ? [] : exchanges(ids);
+    const edits = [...pairs].flatMap(([id, { value }]) =>
+      type.actionsAt(value, steps.length).map((action): Step => [id, ...action]),
     );
-    for (const { step, late } of [...current, ...current, ...old]) {
-      const problem = take(step, late);
+    next = [...edits, ...merges];
+    const old = [...earlier].flatMap(([edit, { from }]) =>
+      merges.filter((step) => step[2] === from).map((step): Step => [...step, Number(edit)]),
+    );
+    for (const step of [...merges, ...merges, ...old]) {
+      const problem = take(step);
       if (problem !== null) return problem;
     }
     return null;
   });
-  if (problem === null) return { finding: null, next: possible };
-  const play = learner.tracedLines && playOfExchanges(ids, nodes, "copy", taken);
+  if (problem === null) return { finding: null, next };
+  const play = learner.tracedLines && playOfSteps(nodes, taken);
   return { finding: { problem, story, play, ...pictured({ kind: "events", nodes: ids, events }) }, next: [] };
+}
+
+/** Of many nodes, only the first two and the last two act, which keeps a story short. */
+export function actorsOf(nodes: number): readonly string[] {
+  return boardsOf(nodes).filter((_, place) => place < 2 || place >= nodes - 2);
+}
+
+/** @throws {RangeError} if there is no such node */
+export function pairAt(pairs: ReadonlyMap<string, Pair>, id: string): Pair {
+  const pair = pairs.get(id);
+  if (pair === undefined) throw new RangeError(`There is no node ${id}.`);
+  return pair;
+}
+
+/** The moves that repeat these steps on nodes. */
+export function playOfSteps(nodes: number, steps: readonly Step[]): Play {
+  const taken = steps.map(([node, ...action]): Exchange[] =>
+    action[0] === "merge" ? [] : [{ node, body: editRequest(action) }],
+  );
+  for (const [at, [node, method, from, sentAfter = at]] of steps.entries()) {
+    if (method !== "merge") continue;
+    const asking = askToSend(String(from), node);
+    taken[Number(sentAfter)]?.push(asking);
+    taken[at]?.push({ arrivalOf: asking });
+  }
+  return playOfExchanges(actorsOf(nodes), nodes, "copy", taken.flat());
 }
 
 /** Takes a step on the learner's copy and on the correct one. */
@@ -255,15 +263,15 @@ export function apply(pair: Pair, [, method, ...given]: Step, sender: Sent | und
   pair.value = copy.value();
 }
 
-/** An edit as a person's request to a node. */
+/** A step as a person's request to a node. */
 export function editRequest(action: Action): Body {
-  return { type: "edit", action };
+  return action[0] === "wait" ? { type: "wait", years: action[1] } : { type: "edit", action };
 }
 
 /** What is wrong with a copy that has just started, or `null`. */
-export function problemOfNew(name: TypeName, { node, value }: Pair): string | null {
+export function problemOfNew(name: TypeName, { id, value }: Pair): string | null {
   if (sizeOf(value) === 0) return null;
-  return `${node.id} shows ${textOf(value)}, although a new copy has no ${types[name].unit}s.`;
+  return `${id} shows ${textOf(value)}, although a new copy has no ${types[name].unit}s.`;
 }
 
 /** Whether a node that shows `value` has the position or item that a step needs, after other steps were left out. */
@@ -280,8 +288,8 @@ export function edited(text: string, [, method, position, letter = ""]: Step): s
 export type Sent = { readonly from: string; readonly state: Json; readonly modelState: Json; readonly value: Value };
 
 /** What a node would send now. */
-export function sentBy({ node, copy, model, value }: Pair): Sent {
-  return { from: node.id, state: copy.state(), modelState: copyFromLearner(model.state(), "state"), value };
+export function sentBy({ id, copy, model, value }: Pair): Sent {
+  return { from: id, state: copy.state(), modelState: copyFromLearner(model.state(), "state"), value };
 }
 
 /** Each node receives the copy of each other one. */
@@ -290,24 +298,31 @@ function exchanges(ids: readonly string[]): readonly Step[] {
 }
 
 /** Starts a node. Throws a `Stop` if the learner's code fails. */
-export function createPair(learner: Learner, name: TypeName, id: string, ids: readonly string[]): Pair {
+export function createPair(learner: Learner, name: TypeName, id: string, nodes: number): Pair {
   const { methods, create, readValue } = types[name];
-  const { node, turns } = startNode(id, ids);
+  // The node receives no messages: the lab exchanges its copies.
+  const given: Node[] = [];
+  const program = (node: Node) => {
+    given.push(node);
+    return {};
+  };
+  const turns = startProgram(program, { id, ids: boardsOf(nodes), saved: null, seed: id });
+  turns.turn(0, null);
   Object.assign(learner.substitutes, substitutesOfNode);
   const caller = new Caller(learner, id);
-  const { call } = caller.start(name, [node], [...methods, "value", "state", "merge"]);
+  const { call } = caller.start(name, given, [...methods, "value", "state", "merge"]);
   const copy: LearnersCopy = {
     value: () => call("value", [], readValue),
     state: () => call("state", [], readState),
     merge: (state) => call("merge", [state], ignoreResult),
-    edit: (method, given) => call(method, given, ignoreResult),
+    edit: (method, values) => call(method, values, ignoreResult),
     advance: (nowMs) =>
       caller.step(
         () => "runs its timers",
         () => turns.turn(nowMs, null),
       ),
   };
-  return { node, copy, model: create(id), value: copy.value() };
+  return { id, copy, model: create(id), value: copy.value() };
 }
 
 const readState: Reader<Json> = (result, name) => {
@@ -315,23 +330,9 @@ const readState: Reader<Json> = (result, name) => {
   return readJson(result, name);
 };
 
-/** A node that receives no messages: its copies are exchanged here. */
-function startNode(id: string, ids: readonly string[]): { readonly node: Node; readonly turns: Turns } {
-  const started: Node[] = [];
-  const program = (node: Node) => {
-    started.push(node);
-    return {};
-  };
-  const turns = startProgram(program, { id, ids, saved: null, seed: id });
-  turns.turn(0, null);
-  const [node] = started;
-  if (node === undefined) throw new Error("The program has not started.");
-  return { node, turns };
-}
-
 /** What is wrong at a node after a step. `before` is its previous value; `sender` sent the copy that it merged. */
 export function problemOf(
-  { node: { id }, model, value }: Pair,
+  { id, model, value }: Pair,
   before: Value,
   sender: Sent | undefined,
   step: Step,

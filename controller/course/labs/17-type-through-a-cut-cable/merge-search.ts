@@ -11,6 +11,7 @@
  */
 
 import { createRandom } from "../../../../device/random.ts";
+import type { Failure } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { boardsOf } from "../../scenes/scene.ts";
@@ -34,7 +35,7 @@ export const searched = { nodes: 3, steps: 8, edits: { counter: 3, list: 4, text
 const limits = { transitions: 20_000, suspects: 20 };
 
 /** The first failure, or the length of run that the search has completed. */
-export type SearchResult<Failure> = { readonly failure: Failure | null; readonly steps: number };
+export type SearchResult = { readonly failure: Failure | null; readonly steps: number };
 
 /** A step, with the copy that arrives in it. */
 type Input = { readonly step: Step; readonly sender?: Sent };
@@ -54,21 +55,21 @@ type Local = {
 };
 
 /** A state of all nodes, and the way to it. */
-type Global = { readonly locals: readonly Local[]; readonly previous: Global | null; readonly step: Step | null };
+type Global = { readonly locals: readonly Local[]; readonly steps: readonly Step[] };
 
 const ids = boardsOf(searched.nodes);
 
 /** @param confirm Runs steps that seem to fail, and returns their failure. */
-export function searchMerges<Failure>(
+export function searchMerges(
   learner: Learner,
   name: TypeName,
   confirm: (steps: readonly Step[]) => Failure | null,
-): SearchResult<Failure> {
+): SearchResult {
   const states = new LocalStates(learner, name);
   const starts = orStop(() => ids.map((id) => states.start(id)));
   if (starts instanceof Stop) return { failure: confirm([]), steps: 0 };
   const seen = new Set<number>();
-  let level: readonly Global[] = [{ locals: starts, previous: null, step: null }];
+  let level: readonly Global[] = [{ locals: starts, steps: [] }];
   let suspects = 0;
   for (let steps = 0; steps < searched.steps; steps += 1) {
     const longer: Global[] = [];
@@ -77,12 +78,12 @@ export function searchMerges<Failure>(
       for (const { at, step, local } of states.successorsOf(previous.locals)) {
         if (local === null) {
           suspects += 1;
-          const failure = confirm([...stepsTo(previous), step]);
+          const failure = confirm([...previous.steps, step]);
           if (failure !== null) return { failure, steps };
         } else if (steps + 1 < searched.steps) {
           const locals = previous.locals.with(at, local);
           const key = locals.reduce((sum, { number }) => sum * 2 ** 16 + number, 0);
-          if (!seen.has(key)) longer.push({ locals, previous, step });
+          if (!seen.has(key)) longer.push({ locals, steps: [...previous.steps, step] });
           seen.add(key);
         }
       }
@@ -90,10 +91,6 @@ export function searchMerges<Failure>(
     level = longer;
   }
   return { failure: null, steps: searched.steps };
-}
-
-function stepsTo({ previous, step }: Global): readonly Step[] {
-  return previous === null || step === null ? [] : [...stepsTo(previous), step];
 }
 
 /** The states of single nodes, and the transitions between them. */
@@ -147,14 +144,14 @@ class LocalStates {
 
   #replay(id: string, inputs: readonly Input[]): Pair {
     this.#learner.entropy = createRandom(id);
-    const pair = createPair(this.#learner, this.#name, id, ids);
+    const pair = createPair(this.#learner, this.#name, id, searched.nodes);
     for (const [place, input] of inputs.entries()) this.#take(pair, input, place);
     return pair;
   }
 
   /** An edit must get the same ids from `crypto` in each replay. */
   #take(pair: Pair, { step, sender }: Input, place: number): void {
-    if (sender === undefined) this.#learner.entropy = createRandom(`${pair.node.id} ${place}`);
+    if (sender === undefined) this.#learner.entropy = createRandom(`${pair.id} ${place}`);
     apply(pair, step, sender);
   }
 

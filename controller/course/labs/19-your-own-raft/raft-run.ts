@@ -100,7 +100,7 @@ export class RaftRun extends ShortRun {
    * @throws {Unreached} if it never leads
    */
   win(id: string, among = this.ids): readonly Message[] {
-    const left = this.#tryToWin(id, among);
+    const left = this.#timeOutUntil(() => this.leads(id), id, among);
     if (left === null) throw new Unreached("a candidate that a majority should vote for does not report that it leads");
     return left;
   }
@@ -108,7 +108,7 @@ export class RaftRun extends ShortRun {
   /** Lets a node try to win with one voter, and returns whether that one votes for it. */
   getsVote(id: string, voter: string): boolean {
     const earlier = this.stateOf(voter).vote;
-    this.#tryToWin(id, [id, voter]);
+    this.#timeOutUntil(() => this.leads(id), id, [id, voter]);
     const { vote } = this.stateOf(voter);
     return vote?.for === id && vote.term !== earlier?.term;
   }
@@ -168,10 +168,6 @@ export class RaftRun extends ShortRun {
   answersTo({ src, body }: ClientRequest): readonly Body[] {
     const answers = this.outputs.filter((output) => output.dest === src && output.body.in_reply_to === body.msg_id);
     return answers.map((answer) => answer.body);
-  }
-
-  #tryToWin(id: string, among: readonly string[]): readonly Message[] | null {
-    return this.#timeOutUntil(() => this.leads(id), id, among);
   }
 
   #timeOutUntil(isDone: () => boolean, id: string, among: readonly string[]): readonly Message[] | null {
