@@ -6,7 +6,7 @@ import { expect, onTestFinished, test } from "vitest";
 import { ask } from "../../device/broker/http.fixture.ts";
 import { isDirect } from "../../device/broker/loopback.ts";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
-import { finished } from "../course/work/step-work.ts";
+import { finished } from "./labs/store/step-work.ts";
 import { servePage } from "./server.ts";
 
 const id = "lab 14-tell-everybody";

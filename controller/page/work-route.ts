@@ -3,7 +3,7 @@
 import type { HttpOrder, HttpResponse } from "../../device/broker/loopback-server.ts";
 import { messageOf } from "../../device/errors.ts";
 import { parseJson } from "../../device/json.ts";
-import { changeSchema, LabsFolder } from "../course/work/labs-folder.ts";
+import { changeSchema, LabsFolder } from "./labs-folder.ts";
 
 export type WorkRoute = (order: HttpOrder) => HttpResponse;
 

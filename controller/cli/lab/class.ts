@@ -9,10 +9,11 @@ import { removePath } from "../../base/file-system.ts";
 import { type Paint, painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import type { GradingOptions } from "../../course/grader/grader-setup.ts";
-import { csvOf, type Graded } from "../../course/grader/grades.ts";
+import type { Graded } from "../../course/grader/grades.ts";
 import { findSubmissions } from "../../course/grader/submissions.ts";
 import { judgeSubmissions } from "../../course/grader/verdicts.ts";
 import { readLabs } from "../../course/lab-folders.ts";
+import { csvOf } from "./csv.ts";
 
 type ClassOptions = GradingOptions & { readonly json?: true; readonly csv?: string };
 

@@ -6,7 +6,6 @@ import { adrift } from "../../base/invocation.ts";
 import { painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { commandSession, silentFollower } from "../../course/any-language/command-session.ts";
-import { withoutFacts } from "../../course/check.ts";
 import { Judge } from "../../course/judge/judge.ts";
 import type { Lab } from "../../course/lab.ts";
 import { findLab, readLabs } from "../../course/lab-folders.ts";
@@ -17,7 +16,6 @@ import { readInstructions } from "../../course/steps/read-instructions.ts";
 import { courseText, textAfterLab } from "../../course/syllabus/course-text.ts";
 import { readCourse } from "../../course/syllabus/read-course.ts";
 import { readLabState, readProgress } from "../../course/syllabus/read-progress.ts";
-import { openKeyboard } from "../../course/terminal/keyboard.ts";
 import { gradeText, mistakeText, type Page, paragraphs, questionText } from "../../course/terminal/lab-text.ts";
 import { runLoop } from "../../course/terminal/loop.ts";
 import { labsFolderName, Workspace } from "../../course/workspace.ts";
@@ -27,6 +25,7 @@ import { goFilesIn } from "../../tester/programs/go-build.ts";
 import { findGo, MissingGo } from "../../tester/programs/go-tool.ts";
 import { type Execute, runOnBench } from "./bench-run.ts";
 import { gradeClass } from "./class.ts";
+import { openKeyboard } from "./keyboard.ts";
 import { listVersions, restoreVersion } from "./versions.ts";
 
 /** The options of `adrift lab`. */
@@ -169,7 +168,8 @@ function documentOf({ number, title }: Lab, result: Result, isCommand: boolean) 
   const { results, failure } = "problem" in result ? { results: [], failure: null } : result;
   const mistake = "problem" in result ? result : null;
   const prints = failure?.prints.map(({ node, text }) => (isCommand ? `${node} | ${text}` : text));
-  const shown = failure && { ...withoutFacts(failure), prints, printedLines: failure.prints };
+  const { facts: _facts, ...fields } = failure ?? {};
+  const shown = failure && { ...fields, prints, printedLines: failure.prints };
   return { lab: number, title, isPassed: isPassed(result), checks: results, failure: shown, mistake };
 }
 

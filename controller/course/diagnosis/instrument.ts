@@ -47,29 +47,6 @@ export function withInsertions(code: string, insertions: readonly Insertion[]): 
   return pieces.join("") + code.slice(insertions.at(-1)?.at);
 }
 
-/** In WebKit, a tail call removes its caller from the stack. Its line is then lost, and an endless recursion never overflows. */
-export function preventTailCalls(node: SyntaxNode): readonly Wrapping[] {
-  if (node.name !== "ReturnStatement" && node.name !== "ArrowFunction") return [];
-  return node
-    .getChildren("Expression")
-    .flatMap(tailCallsIn)
-    .map((call) => ({ node: call, before: "[", after: "][0]" }));
-}
-
-/** WebKit reports a misplaced `break` or `continue` at the next token, so that must be on the same line. */
-export function encloseJumps(node: SyntaxNode): readonly Wrapping[] {
-  return node.name === "BreakStatement" || node.name === "ContinueStatement" ? [{ node, before: "{", after: "}" }] : [];
-}
-
-function tailCallsIn(expression: SyntaxNode): readonly SyntaxNode[] {
-  if (expression.name === "CallExpression") return [expression];
-  const operands = expression.getChildren("Expression");
-  if (expression.name === "ParenthesizedExpression") return operands.flatMap(tailCallsIn);
-  // `LogicOp` includes the conditional operator.
-  const returnsLaterOperand = expression.name === "SequenceExpression" || expression.getChild("LogicOp") !== null;
-  return returnsLaterOperand ? operands.slice(1).flatMap(tailCallsIn) : [];
-}
-
 /** Makes a loop count its iterations, and call the guard. */
 function guardLoop(loop: SyntaxNode): readonly Wrapping[] {
   if (!/^(?:For|While|Do)Statement$/.test(loop.name)) return [];

@@ -4,7 +4,6 @@ import { crc32 } from "node:zlib";
 import AdmZip from "adm-zip";
 import { expect, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
-import { csvOf } from "./grades.ts";
 import { answer, lab, labs, moodle, program, start, workOf, writeIn, zipOf } from "./submissions.fixture.ts";
 import { findSubmissions } from "./submissions.ts";
 
@@ -45,18 +44,6 @@ test.each([
   ["later.json", "A later version", '{"adriftWork":2}'],
 ])("%s is refused: %s", (name, problem, content) => {
   expect(find(write(name, content))).toMatchObject([{ labs: [], problem: expect.stringContaining(problem) }]);
-});
-
-test.each([
-  ['Zoë, "Z"', 'Zoë, ""Z""'],
-  ["May", "May"],
-  ["a;=1", "a;'=1"],
-  ["\t=1", "' =1"],
-  ...["+1", "-1", "@a", "007", "TRUE", "May 5"].map((name) => [name, `'${name}`]),
-])("the name %j stays text in a spreadsheet", (name, cell) => {
-  expect(csvOf([{ name, folder: "a", id: null, labs: [], absentLabs: [], problem: null, notes: [] }])).toContain(
-    `\r\n"${cell}",0,`,
-  );
 });
 
 const saved = workOf("", answer);

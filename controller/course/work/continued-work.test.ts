@@ -4,14 +4,13 @@ import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { findLab } from "../lab-folders.ts";
 import { Workspace } from "../workspace.ts";
-import { changeSchema, LabsFolder } from "./labs-folder.ts";
 
 const labs = ["19", "23"].map(findLab);
 
 function learner() {
   const folder = temporaryFolder();
   const [earlier, later] = labs.map((lab) => new Workspace(lab, join(folder, "my-labs", lab.name)));
-  return { folder, earlier, later };
+  return { earlier, later };
 }
 
 function write({ path }: Workspace, text: string, name = "raft.ts"): void {
@@ -55,11 +54,4 @@ test.each([true, false])("own code stays until the learner deletes it (after a c
   later.editedFile.noteChange();
   expect([earlier.source, later.source]).toEqual(["// my Raft", "// my Raft"]);
   expect(later.editedFile.versions).toMatchObject([{ source: "// with snapshots" }]);
-});
-
-test("the page's first change to the copy is no conflict", () => {
-  const { folder, earlier, later } = learner();
-  write(earlier, "// my Raft");
-  new LabsFolder(folder).write(changeSchema.parse({ id: `lab ${labs[1].name}`, source: "// with snapshots" }));
-  expect([earlier.source, later.source]).toEqual(["// my Raft", "// with snapshots"]);
 });

@@ -2,8 +2,9 @@
 
 import { parser } from "@lezer/javascript";
 import { type Transform, transform } from "sucrase";
-import { encloseJumps, instrument, lengthMax, preventTailCalls } from "../../course/diagnosis/instrument.ts";
+import { instrument, lengthMax } from "../../course/diagnosis/instrument.ts";
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
+import { encloseJumps, preventTailCalls } from "./webkit-rewrites.ts";
 
 /** Strips the types, and converts imports and exports to CommonJS. Preserves line numbers. */
 export function translate(file: string, source: string): Bundle | Mistake {

@@ -2,8 +2,8 @@
 
 import { type Signal, signal } from "@preact/signals-core";
 import type { CourseStep, StepState } from "../../course/syllabus/course.ts";
-import { finished, type StepWork } from "../../course/work/step-work.ts";
 import type { Code, Version } from "../../course/work/versions.ts";
+import { finished, type StepWork } from "../labs/store/step-work.ts";
 
 /** One record for each step, so that new code and the version of the old code are stored together or not at all. */
 export type Kept = StepWork &

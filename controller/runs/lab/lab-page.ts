@@ -9,8 +9,8 @@ import { readProgramFiles, readSources } from "../../course/any-language/program
 import type { LabFailure } from "../../course/grade.ts";
 import type { Lab } from "../../course/lab.ts";
 import { type TerminalRun, terminalRunFile } from "../../course/terminal/terminal-run.ts";
-import { LabsFolder } from "../../course/work/labs-folder.ts";
 import type { Workspace } from "../../course/workspace.ts";
+import { LabsFolder } from "../../page/labs-folder.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
 import { findCommand } from "../../tester/programs/find-program.ts";

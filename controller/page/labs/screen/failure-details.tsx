@@ -4,7 +4,7 @@ import { count } from "../../../base/words.ts";
 import { cluesOf } from "../../../course/check.ts";
 import { shortenStory } from "../../../course/diagnosis/shorten-story.ts";
 import type { LabFailure } from "../../../course/grade.ts";
-import { drawingSvg } from "../../../course/narration/drawing-svg.ts";
+import { drawingSvg } from "./drawing-svg.ts";
 import type { Print, TraceStep } from "../../../course/trace/trace.ts";
 import { type Cursor, hasNodes } from "../../run/cursor.ts";
 import { Place } from "../../run/place.tsx";

@@ -2,9 +2,9 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../../device/errors.ts";
-import { type FolderWork, isLab, type StepWork } from "../../../course/work/step-work.ts";
 import { onDisk, type Version, versionsAfter, withVersion } from "../../../course/work/versions.ts";
 import { type Kept, keep, keptIds, readKept, revision } from "../../tab/progress.ts";
+import { type FolderWork, isLab, type StepWork } from "./step-work.ts";
 
 const sendAfterMs = 200;
 const pollEveryMs = 1_500;

@@ -3,17 +3,17 @@
 import { appendFileSync, existsSync, lstatSync, mkdirSync, readdirSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { z } from "zod";
-import { messageOf } from "../../../device/errors.ts";
-import { orElse } from "../../base/file-system.ts";
-import { leaveToOwner, replaceFile } from "../../base/whole-file.ts";
-import { labSchema } from "../lab.ts";
-import { readLabs } from "../lab-folders.ts";
-import { editorSettings, labsFolderName, Workspace } from "../workspace.ts";
-import { readText } from "./code-file.ts";
-import { type FolderWork, finished, isLab, type StepWork } from "./step-work.ts";
-import { reasons, type Version } from "./versions.ts";
+import { messageOf } from "../../device/errors.ts";
+import { orElse } from "../base/file-system.ts";
+import { leaveToOwner, replaceFile } from "../base/whole-file.ts";
+import { labSchema } from "../course/lab.ts";
+import { readLabs } from "../course/lab-folders.ts";
+import { readFinishedSteps, stepsFile } from "../course/syllabus/read-progress.ts";
+import { readText } from "../course/work/code-file.ts";
+import { reasons, type Version } from "../course/work/versions.ts";
+import { editorSettings, labsFolderName, Workspace } from "../course/workspace.ts";
+import { type FolderWork, finished, isLab, type StepWork } from "./labs/store/step-work.ts";
 
-const stepsFile = ".finished-steps.txt";
 const stepsMax = 10_000;
 const earlierSchema = z.object({ check: labSchema.shape.checks.element.shape.check, again: z.json() });
 
@@ -30,11 +30,6 @@ export const changeSchema = z.object({
   shared: z.object({ source: z.string().optional(), prediction: z.string().optional() }).default({}),
 });
 type Change = z.infer<typeof changeSchema>;
-
-/** The ids of the finished steps other than labs, from the folder `my-labs`. */
-export function readFinishedSteps(folder: string): readonly string[] {
-  return readText(join(folder, stepsFile))?.match(/.+/g) ?? [];
-}
 
 export class LabsFolder {
   readonly #path: string;

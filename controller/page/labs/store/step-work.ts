@@ -1,6 +1,6 @@
 /** The work that browser and terminal share. A step's id is any line of text, such as `story election` or `lab 05-votes`. */
 
-import type { Progress } from "../session.ts";
+import type { Progress } from "../../../course/session.ts";
 
 /** The work on one step of the course. Only a lab has more than `progress`. */
 export type StepWork = {

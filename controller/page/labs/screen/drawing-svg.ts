@@ -1,7 +1,7 @@
 /** Draws the picture of a small run as SVG. Screen readers skip it, since the story has the same content. */
 
-import { type Markup, markup } from "../../experiment/report/markup.ts";
-import type { Drawing, DrawnMark, DrawnMessage, DrawnRow } from "./surprise-drawing.ts";
+import type { Drawing, DrawnMark, DrawnMessage, DrawnRow } from "../../../course/narration/surprise-drawing.ts";
+import { type Markup, markup } from "../../../experiment/report/markup.ts";
 
 /** The styles are in `drawing.css`. */
 export function drawingSvg({ width, height, startX, rows, messages, marks }: Drawing): Markup {

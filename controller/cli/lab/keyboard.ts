@@ -1,7 +1,7 @@
 /** Reads single keys from the terminal. */
 
 import type { ReadStream } from "node:tty";
-import type { Keyboard } from "./loop.ts";
+import type { Keyboard } from "../../course/terminal/loop.ts";
 
 const ctrlC = "\u0003";
 
