@@ -146,9 +146,14 @@ export function outcomeOf(failure: Failure | null, summary = ""): Outcome {
   return { summary: failure?.found ?? summary, failure };
 }
 
-/** A failure as `--json` prints it. */
-export function withoutFacts<Given extends Failure>({ facts: _facts, ...failure }: Given): Omit<Given, "facts"> {
-  return failure;
+/** A check with further cases. It repeats those whose `again` has the field `mark` as `further` does. */
+export function withCasesOf(check: Check, mark: string, further: Pick<Check, "repeat" | "runAgain">): Check {
+  const ownerOf = (again: Json) => (Object.hasOwn(Object(again), mark) ? further : check);
+  return {
+    ...check,
+    repeat: (learner, again) => ownerOf(again).repeat(learner, again),
+    runAgain: (learner, again) => (ownerOf(again).runAgain ?? ownerOf(again).repeat)(learner, again),
+  };
 }
 
 /** The lists that are shown below a failure's story. */

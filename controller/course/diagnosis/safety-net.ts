@@ -1,7 +1,7 @@
 /** Makes a failure of each error that escapes a check, so that no learner's code ends the lab. */
 
 import type { Json } from "../../../device/json.ts";
-import { type Check, type Failure, type Outcome, outcomeOf } from "../check.ts";
+import { type Check, type Failure, type Outcome, outcomeOf, withCasesOf } from "../check.ts";
 import { recordingOf } from "../scenes/tracing.ts";
 import { errorText, type Learner, LearnerMistake, stopOf } from "../script/learner.ts";
 
@@ -24,24 +24,29 @@ export function withSafetyNet(check: Check): Check {
       return failureOf(learner, error, { escapedFrom: seed });
     }
   }
-  const orEscaped = <Result>(repeat: (learner: Learner, again: Json) => Result) => {
-    return (learner: Learner, again: Json) => {
-      if (hasEscaped(again))
-        return again.escapedFrom === "search" ? search(learner).failure : trySeed(learner, again.escapedFrom);
-      try {
-        return repeat(learner, again);
-      } catch {
-        // The stored case may be damaged. If the code is at fault, the search meets the error again.
-        return null;
-      }
-    };
-  };
-  return {
+  function repeatEscaped(learner: Learner, again: Json): Failure | null {
+    const { escapedFrom } = again as Again;
+    return escapedFrom === "search" ? search(learner).failure : trySeed(learner, escapedFrom);
+  }
+  const { repeat, runAgain = repeat } = check;
+  const safe = {
     ...check,
     search,
-    ...(check.trySeed !== undefined && { trySeed }),
-    repeat: orEscaped(check.repeat),
-    runAgain: orEscaped(check.runAgain ?? check.repeat),
+    ...(check.trySeed && { trySeed }),
+    repeat: orNull(repeat),
+    runAgain: orNull(runAgain),
+  };
+  return withCasesOf(safe, "escapedFrom", { repeat: repeatEscaped });
+}
+
+/** A stored case may be damaged. If the code is at fault, the search meets the error again. */
+function orNull<Result>(repeat: (learner: Learner, again: Json) => Result) {
+  return (learner: Learner, again: Json) => {
+    try {
+      return repeat(learner, again);
+    } catch {
+      return null;
+    }
   };
 }
 
@@ -62,8 +67,4 @@ function failureOf(learner: Learner, error: unknown, again: Again): Failure {
     `The check could not go on: ${errorText(error)}. Compare what your code returns and sends with the task. ` +
     "If that is right, this is an error in Adrift: please report it with your file.";
   return { ...failure, problem: unexplained, isUnexplained: true };
-}
-
-function hasEscaped(again: Json): again is Again {
-  return Object.hasOwn(Object(again), "escapedFrom");
 }

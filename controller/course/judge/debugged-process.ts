@@ -8,6 +8,7 @@ import { joinParent } from "../../base/child/parent.mjs";
 import { allChecks } from "../labs/checks.ts";
 import { type Learner, loadLearner } from "../script/learner.ts";
 import { type Position, positionOf, scriptName } from "../script/places.ts";
+import { sourceOf } from "./border.ts";
 import type { DebuggedCase } from "./debugged-run.ts";
 
 const send = joinParent<"ready">();
@@ -42,7 +43,8 @@ function stopAt(url: string, positions: readonly Position[]): void {
 
 /** The start of each exported function: just inside its parentheses, so that the breakpoint lands in its body. */
 function beginningsOf(learner: Learner, code: string): readonly Position[] {
-  return learner.functionTexts().flatMap((text) => {
+  const texts = Object.values(learner.instantiate()).flatMap((each) => sourceOf(each) ?? []);
+  return texts.flatMap((text) => {
     const start = code.indexOf(text);
     if (start < 0) return [];
     const before = code.slice(0, start + text.indexOf("(") + 1).split("\n");

@@ -6,14 +6,16 @@ import type { BroadcastPromise } from "../../check/workloads/orders.ts";
 import { broadcastCase } from "../labs/14-tell-everybody/broadcast-cases.fixture.ts";
 import { broadcastJudge } from "../labs/14-tell-everybody/broadcast-cases.ts";
 import { broadcastNarrator } from "../labs/14-tell-everybody/broadcast-narrator.ts";
-import { searchText, surpriseStory } from "./surprise-story.ts";
+import { searchText, stepOf, surpriseRows } from "./surprise-story.ts";
 
 function storyOf(promise: BroadcastPromise, program: Program): string[] {
   const small = broadcastCase(promise);
   const search = findSmallestFailure(program, small, broadcastJudge(promise));
   if (search.failure === null) return [searchText(search, 3)];
   const { run } = search.failure;
-  const { rows, sentences } = surpriseStory(run, momentsOf(program, small, run.surprises), broadcastNarrator);
+  const moments = momentsOf(program, small, run.surprises);
+  const rows = surpriseRows(run, moments, broadcastNarrator);
+  const sentences = moments.flatMap((moment) => stepOf(moment, run, broadcastNarrator)?.text ?? []);
   return [searchText(search, 3), ...rows, ...sentences];
 }
 

@@ -30,18 +30,15 @@ export type Narrator = {
 /** Something that a node did: a label for its row, and a part of a sentence, such as `delivers "A"`. */
 export type Deed = { readonly label: string; readonly text: string };
 
-/** The rows and the sentences of a story. */
-export type SurpriseStory = { readonly rows: readonly string[]; readonly sentences: readonly string[] };
-
 /** A moment in words. `mark` is for a row of text, and `label` for a picture. Both can be empty. */
 export type Step = { readonly node: string; readonly mark: string; readonly label: string; readonly text: string };
 
-/** Describes a run. `moments` must come from the same run. */
-export function surpriseStory(run: SmallRun, moments: readonly Moment[], narrator: Narrator): SurpriseStory {
+/** The row of each node. `moments` must come from the same run. */
+export function surpriseRows(run: SmallRun, moments: readonly Moment[], narrator: Narrator): readonly string[] {
   const steps = moments.flatMap((moment) => stepOf(moment, run, narrator) ?? []);
   const columns = steps.filter(({ mark }) => mark !== "");
   const width = Math.max(...Array.from(run.views.keys(), (node) => node.length));
-  const rows = [...run.views.keys()].sort().map((node) => {
+  return [...run.views.keys()].sort().map((node) => {
     const end = run.dead.has(node) ? columns.findLastIndex((step) => step.node === node) : columns.length;
     const cells = columns.slice(0, end + 1).map(({ node: owner, mark }) => {
       return owner === node ? `──${mark} ` : "─".repeat(mark.length + 3);
@@ -49,7 +46,6 @@ export function surpriseStory(run: SmallRun, moments: readonly Moment[], narrato
     const remark = narrator.remark?.(run, node) ?? "";
     return `${node.padEnd(width)}  ${cells.join("")}${run.dead.has(node) ? "" : "──"}${remark && `  ${remark}`}`.trimEnd();
   });
-  return { rows, sentences: steps.map(({ text }) => text) };
 }
 
 /** The result of a search in a few words. */

@@ -10,6 +10,8 @@ import type { PlayedCall, Rules } from "./rules.ts";
 
 /** No later timer ends, since pauses that keep doubling would overflow the clocks. */
 export const horizonUs = 2 ** 52;
+/** A check's longer run cannot be taken over, since each action of the user repeats all earlier moves. */
+export const movesMax = 1_000;
 
 /** The nodes have their first turn when the subclass lets the world run. */
 export abstract class HeldRun {

@@ -114,12 +114,8 @@ function carryOut(scene: RaftScene, id: string, { type, value, us, isSlow, after
   }
   // After an edit, the node may lead already.
   if (type === "campaign" && role !== "leader") {
-    const stop = startElection(
-      cluster,
-      id,
-      leader ?? ids.find((other) => other !== id) ?? id,
-      Math.max(term, afterTerm),
-    );
+    const from = leader ?? ids.find((other) => other !== id) ?? id;
+    const stop = startElection(cluster, id, from, Math.max(term, afterTerm));
     if (stop !== null) throw stop;
   }
   return true;

@@ -3,9 +3,8 @@
  * hundred messages. Such a run has too many steps to list, so each case summarises its own.
  */
 
-import type { Json } from "../../../device/json.ts";
 import { count } from "../../base/words.ts";
-import { type Check, type Failure, outcomeOf } from "../check.ts";
+import { type Check, type Failure, outcomeOf, withCasesOf } from "../check.ts";
 import type { Learner } from "../script/learner.ts";
 import { orStop, Stop } from "./caller.ts";
 import { type Finding, failureOf } from "./cases.ts";
@@ -40,11 +39,8 @@ export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
     const finding = result instanceof Stop ? findingOfStop(learner, result) : result && withReplay(learner, result);
     return failureOf(finding, "in a long case", again);
   }
-  const orLong = <Result>(small: (learner: Learner, again: Json) => Result) => {
-    return (learner: Learner, again: Json) => (isLong(again) ? tryCase(learner, again) : small(learner, again));
-  };
   return {
-    ...check,
+    ...withCasesOf(check, "long", { repeat: (learner, again) => tryCase(learner, again as Again) }),
     search(learner) {
       const outcome = check.search(learner);
       if (outcome.failure !== null || cases.length === 0) return outcome;
@@ -56,8 +52,6 @@ export function withLongCases(check: Check, cases: readonly LongCase[]): Check {
       }
       return { ...outcome, summary: `${outcome.summary}, and in ${count(cases.length, "long case")}` };
     },
-    repeat: orLong(check.repeat),
-    runAgain: orLong(check.runAgain ?? check.repeat),
   };
 }
 
@@ -102,8 +96,4 @@ export function neededOf<Step>(steps: readonly Step[], fails: (steps: readonly S
     steps,
   );
   return fewer.length < steps.length ? neededOf(fewer, fails) : steps;
-}
-
-function isLong(again: Json): again is Again {
-  return Object.hasOwn(Object(again), "long");
 }

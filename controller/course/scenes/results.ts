@@ -15,25 +15,29 @@ const textLengthMax = 80;
 /** For a function whose result is not used. */
 export const ignoreResult: Reader<void> = () => undefined;
 
-/** Accepts only `true` and `false`. */
-export const readBoolean: Reader<boolean> = (result, name) => {
-  if (typeof result === "boolean") return result;
-  throw wrongResult(name, result, "true or false");
-};
-
-/** Accepts the numbers for which `isValid` holds. `expected` describes them. */
-export function numberReader(expected: string, isValid = (result: number) => !Number.isNaN(result)): Reader<number> {
+/** Accepts the results for which `isValid` holds. `expected` describes them. */
+export function readerOf<Result>(expected: string, isValid: (result: unknown) => result is Result): Reader<Result> {
   return (result, name) => {
-    if (typeof result === "number" && isValid(result)) return result;
+    if (isValid(result)) return result;
     throw wrongResult(name, result, expected);
   };
 }
 
-/** Accepts a list, or any other iterable that ends. */
+/** Accepts only `true` and `false`. */
+export const readBoolean = readerOf("true or false", (result) => typeof result === "boolean");
+
+/** Accepts a list, or any other iterable. */
+export const readIterable = readerOf("a list", isIterable);
+
+/** Accepts the numbers for which `isValid` holds. */
+export function numberReader(expected: string, isValid = (result: number) => !Number.isNaN(result)): Reader<number> {
+  return readerOf(expected, (result): result is number => typeof result === "number" && isValid(result));
+}
+
+/** Accepts an iterable that ends, and lists its items. */
 export const readItems: Reader<readonly unknown[]> = (result, name) => {
-  if (!isIterable(result)) throw wrongResult(name, result, "a list");
   const items: unknown[] = [];
-  for (const item of result) if (items.push(item) > valuesMax) throw tooLarge(name);
+  for (const item of readIterable(result, name)) if (items.push(item) > valuesMax) throw tooLarge(name);
   return items;
 };
 

@@ -6,7 +6,7 @@ import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { type Call, type Judge, problemOf } from "../../../sim/nodes/surprises.ts";
 import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
-import { HeldRun } from "../play/held-run.ts";
+import { HeldRun, movesMax } from "../play/held-run.ts";
 import type { Learner } from "../script/learner.ts";
 import type { WorldRecording } from "../trace/world-recording.ts";
 import { type Finding, findingOf } from "./cases.ts";
@@ -23,9 +23,6 @@ const lateness = 1 / 1_000;
 
 /** Nodes that are not quiet after this many events never stop sending. */
 const eventsMax = 100_000;
-
-/** Each action of a user who takes over repeats all earlier moves. */
-const movesMax = 1_000;
 
 /** One run. */
 export class ScriptedRun extends HeldRun {

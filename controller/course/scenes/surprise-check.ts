@@ -17,7 +17,7 @@ import {
 import { listed, ordinal } from "../../base/words.ts";
 import { type Check, type Failure, type Problem, plainStory, type Sentence, stated } from "../check.ts";
 import { surpriseDrawing } from "../narration/surprise-drawing.ts";
-import { type Narrator, searchText, stepOf, surpriseStory } from "../narration/surprise-story.ts";
+import { type Narrator, searchText, stepOf, surpriseRows } from "../narration/surprise-story.ts";
 import { type ByHand, smallRules } from "../play/small-rules.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
@@ -98,7 +98,7 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
       found,
       isStorm: run.isEndless,
       ...(isDrawn && { drawing: surpriseDrawing(run, moments, narrator) }),
-      picture: isDrawn ? surpriseStory(run, moments, narrator).rows : [],
+      picture: isDrawn ? surpriseRows(run, moments, narrator) : [],
       story: story.length > 0 ? story : plainStory([`${listed(small.ids)} start.`]),
       recording: record(learner, run, again),
       again: again as Json,

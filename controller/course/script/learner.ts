@@ -41,8 +41,6 @@ export type Learner = {
   readonly bundle: Bundle;
   /** Runs the script again, as a new process would, and returns its exports. Instances share no variable. */
   instantiate(): Readonly<Record<string, unknown>>;
-  /** The text of each function that the script exports. */
-  functionTexts(): readonly string[];
   /**
    * The learner's line that is running, or that threw `error`, such as `tell.ts:12`; `null` if there is none. About a
    * thousand times slower than a plain call, so it is used only in runs that are shown.
@@ -154,10 +152,6 @@ export function loadLearner(bundle: Bundle, url = scriptName): Learner {
   const learner: Learner = {
     bundle,
     instantiate: toLearner.back.carry(run),
-    functionTexts: () =>
-      Object.values(run())
-        .filter((each) => typeof each === "function")
-        .map(String),
     lineOfCode: (...pieces) =>
       placeOfOffset(pieces.reduce((from, piece) => (from < 0 ? from : code.indexOf(piece, from)), 0)),
     lineOfLastCall: () => limits.lastCalled && learner.lineOfCode(Function.prototype.toString.call(limits.lastCalled)),

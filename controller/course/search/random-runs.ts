@@ -3,7 +3,7 @@
 import type { Json } from "../../../device/json.ts";
 import { createRandom } from "../../../device/random.ts";
 import { count, listed, ordinal } from "../../base/words.ts";
-import { type Check, type Failure, outcomeOf, type Problem, stated } from "../check.ts";
+import { type Check, type Failure, outcomeOf, type Problem, stated, withCasesOf } from "../check.ts";
 import { Stop } from "../scenes/caller.ts";
 import { failureOf, findingOf } from "../scenes/cases.ts";
 import { neededOf } from "../scenes/long-case.ts";
@@ -35,20 +35,18 @@ const faultTexts: Readonly<Record<Fault, string>> = {
 /** A check whose random cases are the runs of `scenario`. */
 export function withRandomRuns(check: Check, scenario: Scenario): Check & Required<Pick<Check, "trySeed" | "seeds">> {
   const { runs, setups, faults } = scenario;
-  const { tryRun, repeat, runAgain } = runnerOf(scenario, false);
+  const runner = runnerOf(scenario, false);
   const sizes = setups.map(({ ids }) => ids.length);
   const nodes = [...new Set([Math.min(...sizes), Math.max(...sizes)])].join(" to ");
   const disturbances = listed(["delays", ...faults.map((fault) => faultTexts[fault])]);
   return {
-    ...check,
+    ...withCasesOf(check, "setup", runner),
     trySeed(learner, seed) {
       const setup = setups[seed % setups.length] ?? setups[0];
       const play = (run: FreeRun) => playAtRandom(run, setup, createRandom(`steps ${seed}`));
-      return tryRun(learner, { setup, seed }, play, `found in the ${ordinal(seed)} random run`);
+      return runner.tryRun(learner, { setup, seed }, play, `found in the ${ordinal(seed)} random run`);
     },
     seeds: { ...runs, text: `random runs of ${nodes} nodes with ${disturbances}` },
-    repeat: (learner, again) => (isFreeRun(again) ? repeat : check.repeat)(learner, again),
-    runAgain: (learner, again) => (isFreeRun(again) ? runAgain : (check.runAgain ?? check.repeat))(learner, again),
   };
 }
 
@@ -140,8 +138,4 @@ function withPlainRequests(steps: readonly Step[], fails: (steps: readonly Step[
     const plain = step.kind === "request" && step.offer > 0 ? kept.with(at, { ...step, offer: 0 }) : null;
     return plain !== null && fails(plain) ? plain : kept;
   }, steps);
-}
-
-function isFreeRun(again: Json): boolean {
-  return Object.hasOwn(Object(again), "setup");
 }

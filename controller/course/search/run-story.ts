@@ -6,6 +6,7 @@ import type { Call } from "../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../base/words.ts";
 import type { Sentence } from "../check.ts";
 import { receivingText } from "../diagnosis/message-text.ts";
+import { movesMax } from "../play/held-run.ts";
 import type { Offer } from "../play/rules.ts";
 import { worldRecordingOf } from "../scenes/tracing.ts";
 import type { Learner } from "../script/learner.ts";
@@ -16,8 +17,6 @@ import type { Narrate, Outage, RunRules, Setup, Task } from "./scenario.ts";
 /** Nodes that never stop would fill a story with their deeds. */
 const sentencesMax = 300;
 const calmMessagesMax = 24;
-/** Each action of a user who takes over repeats all earlier moves. */
-const movesMax = 1_000;
 
 const actions = {
   timer: "A timer of NODE ends.",

@@ -9,9 +9,9 @@ import { beat } from "../../judge/pulse.ts";
 import { Caller, type Instance } from "../../scenes/caller.ts";
 import {
   ignoreResult,
-  isIterable,
   type Reader,
   readItems,
+  readIterable,
   readJson,
   valueText,
   wrongResult,
@@ -166,8 +166,7 @@ export class Bank {
   readonly #receipts = new Set<string>();
 
   /** What is wrong with a board's answer to a payment, or `null`. */
-  problemOf(payment: Payment | undefined, { id, latest }: Board): string | null {
-    if (payment === undefined) return null;
+  problemOf(payment: Payment, { id, latest }: Board): string | null {
     const { account, amount } = payment;
     const old = this.#balances.get(account) ?? 0;
     if (old + amount < 0)
@@ -205,11 +204,6 @@ const readResult: Reader<MachineResult> = (result, name) => {
   if (ok && [value, value?.balance, value?.receipt].some(Number.isNaN))
     throw wrongResult(name, result, "a number in place of NaN");
   return readJson(result, name) as MachineResult;
-};
-
-const readIterable: Reader<Iterable<unknown>> = (result, name) => {
-  if (isIterable(result)) return result;
-  throw wrongResult(name, result, "a list");
 };
 
 /** An answer in words. Two answers are the same if these are. */

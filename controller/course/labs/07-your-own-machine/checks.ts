@@ -182,9 +182,7 @@ function runCase(learner: Learner, start: Start, given: BankCase): Finding | nul
   }
 
   /** Applies a payment on a board, and returns the board's answer. */
-  function apply(board: Board, place: number): string {
-    const payment = paid[place];
-    if (payment === undefined) throw new RangeError(`There is no payment ${place}.`);
+  function apply(board: Board, payment: Payment, place: number): string {
     const { index, timeMs } = contextAt(given, place);
     const answer = textOf(board.apply(payment, index, timeMs));
     const shown = shortened(answer, answerLengthMax);
@@ -198,19 +196,19 @@ function runCase(learner: Learner, start: Start, given: BankCase): Finding | nul
     const first = new Board("n1", learner);
     let second = new Board("n2", learner);
     const answers: string[] = [];
-    const catchesUp = (board: Board) => answers.every((answer, at) => at < before || apply(board, at) === answer);
+    const catchesUp = (board: Board) => paid.every((each, at) => at < before || apply(board, each, at) === answers[at]);
     let snapshot: Snapshot = () => [];
-    for (let place = 0; place <= places.length; place += 1) {
+    for (const [place, payment] of [...paid, null].entries()) {
       if (start !== "empty" && (place === before || (hasMoreSnapshots && place < before))) {
         snapshot = snapshotOf(first, place === before ? start : "snapshot");
         events.push({ node: "n1", mark: "●", text: "snapshot" });
         note("n1 takes a snapshot.");
       }
-      if (place === places.length) break;
-      answers.push(apply(first, place));
-      const problem = bank.problemOf(paid[place], first) ?? bank.wrongBalanceOn(first, accounts);
+      if (payment === null) break;
+      answers.push(apply(first, payment, place));
+      const problem = bank.problemOf(payment, first) ?? bank.wrongBalanceOn(first, accounts);
       if (problem !== null) return problem;
-      if (start === "empty" && apply(second, place) !== answers[place]) return differs;
+      if (start === "empty" && apply(second, payment, place) !== answers[place]) return differs;
     }
     if (start !== "empty") {
       second.restore(snapshot);

@@ -36,6 +36,7 @@ const cases: readonly LeaseCase[] = [
 const leastPart = 0.99;
 
 const others = ["n2", "n3"];
+const questions = others.map((to) => ({ from: "n1", to, label: "do I lead?" }));
 const answers = others.map((from) => ({ from, to: "n1", label: "yes" }));
 const readTime = numberReader("a time on the leader's clock, in ms");
 
@@ -63,7 +64,10 @@ function runCase(learner: Learner, given: LeaseCase, isLongest: boolean): Findin
   const asks = `At ${grouped(startedAt)} on its clock, n1 asks whether it still leads. n2 and n3 agree, and for ${timeoutMs} ms of their clocks they vote for no other node.`;
   const answered = `n1 has their answers after ${answerMs} ms.`;
   const recording = recordingOf(learner, ["n1", ...others]);
-  if (recording !== undefined) recordQuestion(recording, clocks, asks);
+  recording?.set("n1", { look: "strong", ...lined('leads, has "old"') });
+  recording?.tell(clocks);
+  for (const id of others) recording?.set(id, lined("votes for no other"));
+  recording?.tell(asks, questions);
 
   const leaseUntil = new Caller(learner, "n1").exported("leaseUntil", readTime);
   const until = orStop(() => leaseUntil(startedAt, startedAt + answerMs * (1 - drift), timeoutMs, drift));
@@ -98,16 +102,6 @@ function runCase(learner: Learner, given: LeaseCase, isLongest: boolean): Findin
       : rowsOf(["n1", "asks"], ["n2", 'leads, writes "new"'], ["n1", 'answers "old"'])),
     story: plainStory([clocks, asks, lease, outcome]),
   };
-}
-
-function recordQuestion(recording: Recording, clocks: string, asks: string): void {
-  recording.set("n1", { look: "strong", ...lined('leads, has "old"') });
-  recording.tell(clocks);
-  for (const id of others) recording.set(id, lined("votes for no other"));
-  recording.tell(
-    asks,
-    others.map((to) => ({ from: "n1", to, label: "do I lead?" })),
-  );
 }
 
 function recordStaleRead(recording: Recording, outcome: string): void {

@@ -64,8 +64,8 @@ export function cacheCheck(promise: keyof typeof judges): Check {
     list: () => cases,
     run: (learner, each) => runCase(learner, each, promise),
     pictureOf(learner) {
-      const run = runOf(learner, usual);
-      return promise === "no-lost-order" && "lost" in run ? tableOf(usual, run) : {};
+      const run = promise === "no-lost-order" && runRule(learner, usual);
+      return run && "lost" in run ? tableOf(usual, run) : {};
     },
   });
   const check: Check = {
@@ -84,7 +84,7 @@ export function cacheCheck(promise: keyof typeof judges): Check {
 }
 
 function runCase(learner: Learner, shopCase: ShopCase, promise: keyof typeof judges): Finding | null {
-  const run = runOf(learner, shopCase);
+  const run = runRule(learner, shopCase);
   if ("stop" in run) return findingOfStop(learner, shopCase, run);
   const problem = judges[promise](run);
   if (problem === null) return null;
@@ -94,18 +94,6 @@ function runCase(learner: Learner, shopCase: ShopCase, promise: keyof typeof jud
   const shown = promise === "quick-answers" ? branchOf(play, play.moves.length - 1) : play;
   const recording = replay(learner, shown, isLoss ? problem : null);
   return { problem, ...tableOf(shopCase, run), story: plainStory(storyOf(shopCase, run)), recording };
-}
-
-/** The latest runs of each learner's code, by their case: all promises are judged on the same runs. */
-const latestRuns = new WeakMap<Learner, Map<string, ShopRun | StoppedRun>>();
-
-function runOf(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {
-  const runs = latestRuns.get(learner) ?? new Map<string, ShopRun | StoppedRun>();
-  const name = JSON.stringify(shopCase);
-  const run = runs.get(name) ?? runRule(learner, shopCase);
-  if (runs.size > cases.length) runs.clear();
-  latestRuns.set(learner, runs.set(name, run));
-  return run;
 }
 
 function runRule(learner: Learner, shopCase: ShopCase): ShopRun | StoppedRun {

@@ -13,7 +13,7 @@ import type { Random } from "../../../../device/random.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { findSmallestFailure, momentsOf, type SmallCase, type SmallRun } from "../../../../sim/nodes/surprises.ts";
-import { surpriseStory } from "../../narration/surprise-story.ts";
+import { stepOf, surpriseRows } from "../../narration/surprise-story.ts";
 import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
 import { registerNarrator } from "./register-narrator.ts";
 
@@ -91,7 +91,8 @@ describe("an atomic register", () => {
     expect(failure?.problem).toContain("contradict each other");
     const run = failure?.run;
     const moments = momentsOf(asNode(majorityRegister), registerCase, run?.surprises ?? []);
-    expect(run && surpriseStory(run, moments, registerNarrator)).toEqual({
+    const sentences = run && moments.flatMap((moment) => stepOf(moment, run, registerNarrator)?.text ?? []);
+    expect({ rows: run && surpriseRows(run, moments, registerNarrator), sentences }).toEqual({
       rows: [
         'n1  ──────────────────────────────────● wrote "new" ──',
         'n2  ──● read "new" ───────────────────────────────────',

@@ -2,7 +2,7 @@
 
 import type { Body, Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
-import { askToSend, playOfExchanges, sendOffers } from "../../play/exchanges.ts";
+import { sendOffers } from "../../play/exchanges.ts";
 import type { Offer, PlayedRun, Rules } from "../../play/rules.ts";
 import { orStop, Stop } from "../../scenes/caller.ts";
 import { yearMs } from "../../scenes/long-case.ts";
@@ -20,6 +20,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
   const shownAt = (id: string) => pairs.get(id)?.value ?? "";
   const sendings: copies.Sent[] = [];
   let problem: string | null = null;
+  if (given !== ids.length) narrate?.({ text: `There are ${given} nodes. The others do nothing.`, place: null });
 
   const program: Program = (node) => {
     const pair = copies.createPair(learner, name, node.id, Number(given));
@@ -76,14 +77,10 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
 
 /** An ordinary run: two nodes edit at the same time, and then all receive their copies. */
 export function usualMerge(name: copies.TypeName): Omit<Play, "seed"> {
-  const ids = boardsOf(3);
-  const editors = ids.slice(0, 2);
-  const edits = editors.flatMap((node, at) =>
-    copies.types[name].actionsAt("", at).map((action) => ({ node, body: copies.editRequest(action) })),
-  );
-  const sendings = editors.flatMap((node) => ids.filter((id) => id !== node).map((to) => askToSend(node, to)));
-  const play = playOfExchanges(ids, ids.length, "copy", [...edits, ...sendings]);
-  return { ...play, moves: [...play.moves, { kind: "run" }] };
+  const { actionsAt } = copies.types[name];
+  const edits = ["n1", "n2"].flatMap((node, at) => actionsAt("", at).map((action): copies.Step => [node, ...action]));
+  const merges = copies.exchanges(boardsOf(3)).filter(([, , from]) => from !== "n3");
+  return copies.playOfSteps(3, [...edits, ...merges.map((step): copies.Step => [...step, edits.length - 1])]);
 }
 
 /** The model of a text cannot tell equal letters apart. So each edit has a new letter, and none follows a repeated one. */

@@ -10,7 +10,15 @@ import { beat } from "../../judge/pulse.ts";
 import { askToSend, type Exchange, playOfExchanges } from "../../play/exchanges.ts";
 import { Caller, problemOfRun } from "../../scenes/caller.ts";
 import type { Finding } from "../../scenes/cases.ts";
-import { ignoreResult, numberReader, type Reader, readItems, readJson, wrongResult } from "../../scenes/results.ts";
+import {
+  ignoreResult,
+  numberReader,
+  type Reader,
+  readerOf,
+  readItems,
+  readJson,
+  wrongResult,
+} from "../../scenes/results.ts";
 import { boardsOf } from "../../scenes/scene.ts";
 import { copyFromLearner, type Learner } from "../../script/learner.ts";
 import { substitutesOfNode } from "../../script/missing-globals.ts";
@@ -90,10 +98,7 @@ export const types: Record<TypeName, DataType> = {
   },
   text: {
     methods: ["insert", "remove"],
-    readValue(result, name) {
-      if (typeof result === "string") return result;
-      throw wrongResult(name, result, "a string");
-    },
+    readValue: readerOf("a string", (result) => typeof result === "string"),
     // The model is a bag of letters: letters that two people type at the same position may end up in either order.
     create(id) {
       const letters = observedRemoveSet(id);
@@ -293,7 +298,7 @@ export function sentBy({ id, copy, model, value }: Pair): Sent {
 }
 
 /** Each node receives the copy of each other one. */
-function exchanges(ids: readonly string[]): readonly Step[] {
+export function exchanges(ids: readonly string[]): readonly Step[] {
   return ids.flatMap((from) => ids.filter((id) => id !== from).map((to): Step => [to, "merge", from]));
 }
 

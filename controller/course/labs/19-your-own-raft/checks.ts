@@ -19,11 +19,11 @@ import {
 } from "../../../tester/stages/in-process.ts";
 import { type Check, type Failure, type Outcome, outcomeOf } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
-import { ifTraced, linesOf, loadProbed } from "../../scenes/tracing.ts";
+import { loadProbed, worldRecordingOf } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 import { blameCallerOf } from "../../script/places.ts";
-import { raftRecording, raftRules } from "./raft-rules.ts";
+import { raftLooks, raftRules, violationIn } from "./raft-rules.ts";
 import { withUnreportedChange } from "./unreported-change.ts";
 
 /** With its margin, the picture fits into a narrow terminal. */
@@ -104,22 +104,20 @@ function shownFailure({ stageCase, property, problem, rule, story, result, viola
     figures: reportedFigures(raft),
     story: [
       { text: `${listed(result.nodes)} start.`, place: null },
-      ...story.map((step) => ({ text: timed(step), place: null, isCause: true })),
+      ...story.map(({ atUs, text }) => ({ text: `${seconds(atUs)}: ${text}`, place: null, isCause: true })),
     ],
     again: stageCase satisfies Json,
   };
 }
 
+/** Repeats a failing run for its trace, which ends at the violation. */
 function record(learner: Learner, failure: StageFailure): Failure["recording"] {
-  const witness = ifTraced(learner, () => raftRecording(failure, linesOf(learner)));
+  const ids = failure.result.nodes;
+  const witness = worldRecordingOf(learner, { ids, seed: failure.stageCase.seed, ...raftLooks(ids) });
   if (witness === undefined) return undefined;
-  witness.violation = learner.journal.history?.violation ?? witness.violation;
+  witness.violation = learner.journal.history?.violation ?? violationIn(failure);
   runInProcess({ ...stageSettings(failure.stageCase, false), witness }, programOf(learner));
   return witness;
-}
-
-function timed({ atUs, text }: StageFailure["story"][number]): string {
-  return `${seconds(atUs)}: ${text}`;
 }
 
 /** The learner's Raft as a program for the simulator. */

@@ -65,14 +65,12 @@ export const completionSteps: Record<string, StepCheck> = {
   },
 
   "raft-name-log-end"(learner) {
-    const repair = repairOfGap(learner, 1);
-    const isUseful = repair.tripsToMatch <= roundTripsMax || differ(repair, repairOfGap(learner, 3));
+    const isUseful = refusesUsefully(learner, repairOfGap);
     return isUseful ? null : missing("a follower's refusal is the same wherever its log ends");
   },
 
   "raft-name-term-start"(learner) {
-    const repair = repairOfConflict(learner, 1);
-    const isUseful = repair.tripsToMatch <= roundTripsMax || differ(repair, repairOfConflict(learner, 3));
+    const isUseful = refusesUsefully(learner, repairOfConflict);
     return isUseful ? null : missing("a follower's refusal is the same wherever its conflicting term begins");
   },
 
@@ -204,8 +202,9 @@ function repairOf(run: RaftRun, leader: string, follower: string): Repair {
   return { refusal: replies[0] ?? [], tripsToMatch, tripsToFill };
 }
 
-function differ(one: Repair, other: Repair): boolean {
-  return !haveSameBodies(one.refusal, other.refusal);
+function refusesUsefully(learner: Learner, repairWith: typeof repairOfGap): boolean {
+  const { tripsToMatch, refusal } = repairWith(learner, 1);
+  return tripsToMatch <= roundTripsMax || !haveSameBodies(refusal, repairWith(learner, 3).refusal);
 }
 
 /** Commits `x`, and then more entries than a log may keep. Returns the request that wrote `x`. */

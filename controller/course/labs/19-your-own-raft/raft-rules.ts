@@ -18,7 +18,7 @@ import { stepOf } from "../../../tester/verdict/raft-story.ts";
 import type { Offer, PlayedCall, PlayedRun, Rules } from "../../play/rules.ts";
 import { reportedLooks, requestLabel } from "../../scenes/raft-recordings.ts";
 import type { Violation } from "../../trace/marks.ts";
-import { type Looks, WorldRecording } from "../../trace/world-recording.ts";
+import type { Looks } from "../../trace/world-recording.ts";
 
 const key = 1;
 const slack = slackOf(true);
@@ -40,14 +40,6 @@ export function raftRules(program: Program, ids: readonly string[], stage: Stage
       }
     },
   };
-}
-
-/** The witness for a repetition of a failing run. Its trace ends at the violation. */
-export function raftRecording(failure: StageFailure, looks: Looks): WorldRecording {
-  const ids = failure.result.nodes;
-  const recording = new WorldRecording({ ids, seed: failure.stageCase.seed, ...raftLooks(ids), ...looks });
-  recording.violation = violationIn(failure);
-  return recording;
 }
 
 /** How the nodes and messages of one run are shown. */

@@ -85,6 +85,7 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
   };
 }
 
+/** `scenarioOf` gives the runs with this `given` their own requests and their end. */
 function hostileStart(size: number, endsCalm: boolean) {
   return { setup: { ids: boardsOf(size), given: endsCalm ? "hostile, then calm" : "hostile" }, seed: 1 };
 }
@@ -128,8 +129,8 @@ function playPlot(run: FreeRun, adversary: Adversary, random: Random, seed: numb
 /** The last faults before the calm. */
 function disturbEnd(run: FreeRun, adversary: Adversary, random: Random): void {
   const { ids } = run;
-  for (const node of shuffled(ids, random, random.chance(2, 3) ? Math.floor((ids.length - 1) / 2) : 0))
-    run.take({ kind: "die", node });
+  const dead = shuffled(ids, random, random.chance(2, 3) ? Math.floor((ids.length - 1) / 2) : 0);
+  for (const node of dead) run.take({ kind: "die", node });
   if (random.chance(1, 2)) run.take(proposal(random.pick(ids), "Y"));
   if (!random.chance(1, 2)) return;
   // A request that has arrived must be answered again if all answers are lost.

@@ -5,6 +5,7 @@
  * is one that the lab allows, and only decisions are judged.
  */
 
+import type { Message } from "../../../../device/node/index.ts";
 import { type Random, shuffled } from "../../../../device/random.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { FreeRun, Step } from "../../search/free-run.ts";
@@ -17,13 +18,7 @@ export type Faults = { readonly repeats: boolean; readonly restarts: boolean };
 export type Requests = { readonly prepare: string | undefined; readonly accept: string | undefined };
 
 /** A message between nodes. `mayReveal`: its sender had decided by the end of that step. */
-type Letter = {
-  readonly flight: Flight;
-  readonly src: string;
-  readonly dest: string;
-  readonly shape: string;
-  readonly mayReveal: boolean;
-};
+type Letter = Message & { readonly flight: Flight; readonly shape: string; readonly mayReveal: boolean };
 
 /**
  * Each move names a node, a method of `#moves`, and the nodes that it concerns. a, b and c are nodes. x and y are the
@@ -177,10 +172,7 @@ export class Adversary {
     this.#run.take(step);
     const sent = this.#run.waiting
       .filter(({ atUs }) => atUs > latestUs)
-      .map((flight) => {
-        const { by: src, message } = flight;
-        return { flight, src, dest: message.dest, shape: shapeOf(flight), mayReveal: this.hasDecided(src) };
-      });
+      .map((flight) => ({ ...flight.message, flight, shape: shapeOf(flight), mayReveal: this.hasDecided(flight.by) }));
     this.#letters.push(...sent);
     return sent;
   }
