@@ -50,3 +50,15 @@ test.each([
     expect(result).toMatchObject({ failure: { promise: expect.stringMatching(promise) } });
   },
 );
+
+test("given a proposer that tries until the run ends, then the problem does not claim that its timers have stopped", () => {
+  const code = `exports.default = (node) => ({ propose: function again() { node.after(1e9, again); } });`;
+  const { failure } = allChecks["paxos-progress"].search(loadLearner({ code, map }));
+  expect(failure?.problem).toContain("the nodes keep trying in vain");
+});
+
+test("given a node of lab 21 that restarts, then its clock begins at 0 again", () => {
+  const code = `exports.default = (node, decide) => (node.nowMs > 0 && decide("late"), { propose() {} });`;
+  const learner = loadLearner({ code, map });
+  for (let seed = 1; seed <= 10; seed += 1) expect(allChecks["paxos-restarts"].trySeed?.(learner, seed)).toBeNull();
+});

@@ -156,7 +156,7 @@ export class FreeRun extends HeldRun {
     if (endsAtOnce) return this.#problem ?? problemOf(this.summary, () => null);
     this.#release();
     if (!this.isOver) this.#story?.calmed(this.waiting.length > 0);
-    const judge = (run: SmallRun) => judgeEnd(run, this.isSettled);
+    const judge = (run: SmallRun) => judgeEnd(run, this.waiting.length === 0 && !Number.isFinite(this.#nextTimerUs()));
     const beganUs = this.world.nowUs;
     this.#turns = 0;
     // A forgotten timer may still do harm, so a few end even if the work is done.

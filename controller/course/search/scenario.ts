@@ -63,8 +63,11 @@ export type RandomSetup = Setup & { readonly stepsMax: number; readonly requests
 
 /** The rules of one run. As in a run by hand, `judge` finds what no time can repair. It is called after each turn. */
 export type RunRules = Rules & {
-  /** Returns what is wrong if the run ends now. While it finds a problem, the nodes get more time to repair it. */
-  readonly judgeEnd?: ((run: SmallRun, isSettled: boolean) => Problem | null) | undefined;
+  /**
+   * Returns what is wrong if the run ends now. While it finds a problem, the nodes get more time to repair it. `isIdle`: no
+   * message is on its way, and no timer runs.
+   */
+  readonly judgeEnd?: ((run: SmallRun, isIdle: boolean) => Problem | null) | undefined;
   /** Whether the run ends with its last step, so that its story has each message that counts. Default: a calm follows. */
   readonly endsAtOnce?: boolean;
   /** Whether nodes can interrupt each other forever. Then the calm favours none, and its story lists the first messages. */

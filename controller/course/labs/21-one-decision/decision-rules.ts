@@ -139,11 +139,11 @@ export function decisionRunRules(learner: Learner, narrate?: Narrate): RunRules 
       return offersOf(node, [unused, unused, unused, ""]);
     },
     judge: () => decisions.problem,
-    judgeEnd({ views, dead }, isSettled) {
+    judgeEnd({ views, dead }, isIdle) {
       const stuck = [...views.keys()].filter((id) => !dead.has(id) && decisions.isWaiting(id));
-      const reason = isSettled ? "no message is on its way, and no timer runs" : "the nodes keep trying in vain";
+      const reason = isIdle ? "no message is on its way, and no timer runs" : "the nodes keep trying in vain";
       const problem = `The network is calm, but there is no decision at ${listed(stuck)}: ${reason}.`;
-      return stuck.length === 0 ? null : { problem, stuck, isStorm: !isSettled };
+      return stuck.length === 0 ? null : { problem, stuck, isStorm: !isIdle };
     },
   };
 }
