@@ -4,12 +4,12 @@ import { count } from "../../../base/words.ts";
 import { cluesOf } from "../../../course/check.ts";
 import { shortenStory } from "../../../course/diagnosis/shorten-story.ts";
 import type { LabFailure } from "../../../course/grade.ts";
-import { drawingSvg } from "./drawing-svg.ts";
 import type { Print, TraceStep } from "../../../course/trace/trace.ts";
 import { type Cursor, hasNodes } from "../../run/cursor.ts";
 import { Place } from "../../run/place.tsx";
 import { AlignedLogs, Figures, Picture } from "../figure-view.tsx";
 import { withCode } from "../markdown.tsx";
+import { drawingSvg } from "./drawing-svg.ts";
 import { PrintsView } from "./prints-view.tsx";
 
 type FailureDetailsProps = { readonly failure: LabFailure; readonly cursor: Cursor };
