@@ -173,6 +173,14 @@ test.each([
   expect(propertyOf(lines)).not.toBeNull();
 });
 
+test("a node that reports at rest may remove an entry just before it enters the term of its commit, but not after that", () => {
+  const before = [...stored, "c follower 1, log 1 1=7", "a candidate 3, vote 3 a", "b follower 3, vote 3 a"];
+  const third = [...before, "a leader 3, log 2 3", "b log 2 3", "a commit 2"];
+  const propertyAfter = (...lines: string[]) => propertyOf([...third, ...lines], null, slackOf(true), abc, true);
+  expect(propertyAfter("c follower 2", "c follower 3, log 1 2=8")).toBeNull();
+  expect(propertyAfter("c follower 3, awaits", "c continues, log 1 2=8")).toBe("a committed entry is never removed");
+});
+
 test.each([
   ["has not left the term", [candidacy, "b follower 1", "a leader 1"]],
   ["has left the term before the election", ["b follower 2", candidacy, "a leader 1"]],

@@ -8,13 +8,14 @@ import type { Earliest } from "./violation.ts";
 
 /** Checks that committed entries are on a majority, and stay there. */
 export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): void {
-  for (const removal of logs.removals) checkRemoval(removal, earliest);
+  for (const removal of logs.removals) checkRemoval(reports, removal, earliest);
   for (const commit of logs.commits) checkMajority(reports, commit, earliest);
 }
 
 /** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
-function checkRemoval({ step, entry, isUndone, followsLeader }: Removal, earliest: Earliest): void {
-  const { event, role, termMin, termBefore } = step;
+function checkRemoval({ isSampled }: Reports, { step, entry, isUndone, followsLeader }: Removal, earliest: Earliest): void {
+  const { event, boot, role, termMin } = step;
+  const lastSample = isSampled ? boot.steps.findLast((each) => each.event.atUs < event.atUs) : undefined;
   const { commit } = entry;
   if (isUndone) return;
   if (role === "leader") {
@@ -25,7 +26,7 @@ function checkRemoval({ step, entry, isUndone, followsLeader }: Removal, earlies
       rule: rules.appendOnly,
       reports: [entry.first.event, event],
     }));
-  } else if (commit !== null && commit.term <= termBefore) {
+  } else if (commit !== null && commit.term <= (lastSample ?? step).termMin) {
     const committed = commit.step.event;
     earliest.note(Math.max(event.atUs, committed.atUs), () => ({
       property: "a committed entry is never removed",

@@ -25,11 +25,18 @@ function explained(run) {
   return next.value.judged;
 }
 
-test.each([0, 37, 90])("given a failure that needs delay %i, then the report names that one", (needed) => {
+test.each([0, 7, 20])("given a failure that needs delay %i, then the report names that one", (needed) => {
   const judged = explained((each) => runOf(each, each.lastDelayUs >= 1_000 * needed));
   expect(judged.delays).toEqual([delays[needed]]);
   expect(judged.advice).toContain(`The rule. The failure needs the delay at raft.go:${needed}:`);
   expect(judged.steps[0].text).toBe(`A goroutine of n0 is delayed for 1 ms before the lock at raft.go:${needed}.`);
+});
+
+test.each([37, 90])("given one that needs delay %i, then it also suspects an earlier one with a new role", (needed) => {
+  const judged = explained((each) => runOf(each, each.lastDelayUs >= 1_000 * needed));
+  expect(judged.delays).toEqual([delays[20], delays[needed]]);
+  expect(judged.advice).toMatch(`needs the delay at raft.go:${needed}:`);
+  expect(judged.advice).toContain("An earlier one at raft.go:20 may have mattered too");
 });
 
 test("given a failure that needs no delay, then the report names none", () => {

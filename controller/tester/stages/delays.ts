@@ -15,7 +15,7 @@ const gaps: Readonly<Record<string, string>> = {
 const lesson =
   "A busy machine can stop a goroutine at any line, while messages and timers go on. So check and act under one lock, and do not wait while you hold it.";
 
-/** How many delays the story shows if the run does not repeat. */
+/** How many delays the story shows without a proof that they mattered. */
 const suspectsMax = 3;
 
 /**
@@ -40,7 +40,13 @@ export function* withDecisiveDelay(failed: StageRun, mayContinue: () => boolean)
   }
   const decisive = delays.filter(({ fromUs }) => fromUs === startsUs[failing]);
   const proof = "the same run without it and the later delays does not have it";
-  return withDelays(failed, decisive, (places) => `The failure needs the delay at ${places}: ${proof}.`);
+  const finding = `The failure needs the delay at ${placesOf(decisive)}: ${proof}.`;
+  // That delay may only have revealed the damage of an earlier one.
+  const isEventful = eventfulAmong(decisive, failed).length > 0;
+  const earlier = delays.filter(({ fromUs }) => fromUs < (startsUs[failing] ?? -1));
+  const suspects = isEventful ? [] : lastOf(eventfulAmong(earlier, failed));
+  const suspicion = `An earlier one at ${placesOf(suspects)} may have mattered too: its node changed its role or term meanwhile.`;
+  return withDelays(failed, [...suspects, ...decisive], suspects.length > 0 ? `${finding} ${suspicion}` : finding);
 }
 
 /** Adds a caveat to a valid run of a program whose threads the stage could not delay. */
@@ -63,28 +69,35 @@ function isSameUntil(untilUs: number, one: StageRun, other: StageRun): boolean {
   return courseOf(one) === courseOf(other);
 }
 
-/** Shows the last delays in which their node has changed its role or term, or else the last ones. */
+/** For a run that does not repeat. */
 function withSuspects(failed: StageRun, delays: readonly GoroutineDelay[]): StageRun {
-  const changes = failed.result.events.filter((event) => event.kind === "report" && event.report.type === "raft_role");
-  const eventful = delays.filter(({ node, fromUs, toUs }) =>
+  const eventful = eventfulAmong(delays, failed);
+  const suspects = lastOf(eventful.length > 0 ? eventful : delays);
+  const finding = `The run does not repeat exactly, but a delay at ${placesOf(suspects)} may have mattered.`;
+  return withDelays(failed, suspects, finding);
+}
+
+/** The delays during which their node has changed its role or term. */
+function eventfulAmong(delays: readonly GoroutineDelay[], { result }: StageRun): readonly GoroutineDelay[] {
+  const changes = result.events.filter((event) => event.kind === "report" && event.report.type === "raft_role");
+  return delays.filter(({ node, fromUs, toUs }) =>
     changes.some(
       (each) => "node" in each && each.node === node && each.atUs > fromUs && each.atUs <= (toUs ?? Infinity),
     ),
   );
-  const distinct = new Map((eventful.length > 0 ? eventful : delays).map((each) => [each.place, each]));
-  const suspects = [...distinct.values()].sort((one, other) => one.fromUs - other.fromUs).slice(-suspectsMax);
-  return withDelays(
-    failed,
-    suspects,
-    (places) => `The run does not repeat exactly, but a delay at ${places} may have mattered.`,
-  );
 }
 
-function withDelays(
-  failed: StageRun,
-  delays: readonly GoroutineDelay[],
-  finding: (places: string) => string,
-): StageRun {
+/** The last few delays with different places. */
+function lastOf(delays: readonly GoroutineDelay[]): readonly GoroutineDelay[] {
+  const distinct = new Map(delays.map((each) => [each.place, each]));
+  return [...distinct.values()].sort((one, other) => one.fromUs - other.fromUs).slice(-suspectsMax);
+}
+
+function placesOf(delays: readonly GoroutineDelay[]): string {
+  return [...new Set(delays.map(({ place }) => place))].join(" or ");
+}
+
+function withDelays(failed: StageRun, delays: readonly GoroutineDelay[], finding: string): StageRun {
   const { judged } = failed;
   const distinct = [...new Map(delays.map((each) => [`${each.node} ${each.place}`, each])).values()];
   if (distinct.length === 0) return failed;
@@ -95,8 +108,7 @@ function withDelays(
       : [{ atUs: delay.toUs, text: `That goroutine of ${delay.node} continues at ${delay.place}.` }]),
   ]);
   const story = [...steps, ...judged.steps].sort((one, other) => one.atUs - other.atUs);
-  const places = [...new Set(distinct.map(({ place }) => place))].join(" or ");
-  const advice = [judged.advice ?? [], finding(places), lesson].flat().join(" ");
+  const advice = [judged.advice ?? [], finding, lesson].flat().join(" ");
   return { ...failed, judged: { ...judged, steps: story, advice, delays: distinct } };
 }
 
