@@ -13,8 +13,13 @@ export function checkCommits(reports: Reports, logs: Logs, earliest: Earliest): 
 }
 
 /** A leader of an earlier term may replace an entry that is committed later, as in Figure 8. */
-function checkRemoval({ isSampled }: Reports, { step, entry, isUndone, followsLeader }: Removal, earliest: Earliest): void {
+function checkRemoval(
+  { isSampled }: Reports,
+  { step, entry, isUndone, followsLeader }: Removal,
+  earliest: Earliest,
+): void {
   const { event, boot, role, termMin } = step;
+  // A sample may show a term that the node has entered only after the removal.
   const lastSample = isSampled ? boot.steps.findLast((each) => each.event.atUs < event.atUs) : undefined;
   const { commit } = entry;
   if (isUndone) return;
