@@ -15,6 +15,21 @@ test("given a file that throws a string, then it is the learner's mistake, not a
   });
 });
 
+test.each([
+  ["1", "all-orders", [1]],
+  ["1", "non-blocking", 2],
+  ["12", "acks-0", null],
+  ["21", "paxos-one-value", { size: 3, steps: [{ kind: "propose", node: "n1", value: "A" }] }],
+  ["22", "transfer-votes", { ids: ["n1", "n2", "n3"], refusing: ["n2"], steps: [] }],
+])(
+  "given a case that an earlier release has stored for lab %s, then the answer passes %s",
+  async (number, check, again) => {
+    const lab = findLab(number);
+    const answer = await bundleOfLab(lab, `answer/${lab.file}`);
+    expect(grade(allChecks, answer, [check], { check, again })).toMatchObject({ failure: null });
+  },
+);
+
 test("given a function that throws a string, then its check fails", () => {
   const code = 'exports.leaseUntil = () => { throw "oops"; };';
   expect(grade(allChecks, { code, map }, ["lease-ends"], null)).toMatchObject({

@@ -55,7 +55,7 @@ export function grade(
   earlier: EarlierFailure | null,
 ): Grade | Mistake {
   return runChecks(checks, bundle, names, (check, learner, at) => {
-    const repeated = earlier !== null && earlier.check === names[at] ? check.repeat(learner, earlier.again) : null;
+    const repeated = earlier !== null && earlier.check === names[at] ? repeatEarlier(check, learner, earlier) : null;
     if (repeated !== null) return { ...outcomeOf(repeated), isRepeated: true };
     // The result must not depend on whether other checks have run in the same job.
     learner.entropy = createRandom("crypto");
@@ -63,6 +63,15 @@ export function grade(
     const { early, text } = check.seeds ?? usualSeeds;
     return outcome.failure === null ? withSeeds(outcome, check, learner, { first: 1, count: early, text }) : outcome;
   });
+}
+
+/** Another release may have stored the case, in a form that the check cannot read. It is only a shortcut, so the search follows. */
+function repeatEarlier(check: Check, learner: Learner, { again }: EarlierFailure): Failure | null {
+  try {
+    return check.repeat(learner, again);
+  } catch {
+    return null;
+  }
 }
 
 /**

@@ -45,11 +45,18 @@ const smallOrdersCheck = caseCheck<Order>({
     for (const place of later) all.push({ ...order, switches: [...order.switches, place] });
     return finding;
   },
-  show: (learner, order) => runThreads(learner, order, true).finding,
+  show: showOrder,
   draw: drawOrder,
   found: (nth) => `in the ${nth} order of the steps`,
   summary: (counted, { length }) => `right in ${length < runsMax ? "all " : ""}${counted} of the steps`,
 });
+
+/** Earlier releases have stored only an order's switches, or its stop. */
+function showOrder(learner: Learner, stored: Order | number[] | number): Finding | null {
+  if (typeof stored === "number") return showOrder(learner, { ...plainOrder, stop: stored });
+  if (Array.isArray(stored)) return showOrder(learner, { ...plainOrder, switches: stored });
+  return runThreads(learner, stored, true).finding;
+}
 
 function drawOrder(random: Random): Order {
   const times = random.between(2, 5);
@@ -88,7 +95,7 @@ export const nonBlockingCheck: Check = {
       if (isReached && stop < (order.times === 1 ? stepsMax : earlySteps)) all.push({ ...order, stop });
       return finding;
     },
-    show: (learner, order) => runThreads(learner, order, true).finding,
+    show: showOrder,
     found: (_nth, { stop }) => `thread 1 stops after ${count(stop, "step")}`,
     summary: () => "holds wherever thread 1 stops",
   }),
