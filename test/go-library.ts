@@ -14,6 +14,7 @@ const parts = [
   "clients",
   "reports",
   "values",
+  "plain-values",
   "messages",
   "link",
   "virtual-time",

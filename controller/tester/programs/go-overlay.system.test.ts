@@ -87,6 +87,11 @@ describe.skipIf(lacksRecentGo())("a program in Go", { timeout: 600_000 }, () => 
     expect(execFileSync("go", ["run", "main.go", "adrift-rpc.go"], { cwd, encoding: "utf8" })).toBe("180 messages\n");
   });
 
+  test("given plain values and others, then the library's own JSON equals Go's, or leaves the value to it", () => {
+    const cwd = project({ "main.go": readFileSync(new URL("plain-values.fixture.go", import.meta.url), "utf8") });
+    expect(execFileSync("go", ["run", "main.go", "adrift-rpc.go"], { cwd, encoding: "utf8" })).toBe("36 values\n");
+  });
+
   test("given a role that is checked before an Unlock, then the run fails, and the report names the line of the next Lock", async () => {
     const source = readProgram(lab, "wrong-go/checks-the-role-and-unlocks.patch");
     const schedule = `busy${",cut:A,elect:B,write:B,writes:A,cut:AC,wait,heal,agree,elect:A".repeat(3)}`;

@@ -46,14 +46,15 @@ type Node struct {
 	Peers       []string      // the names of the other nodes
 	CallTimeout time.Duration // how long Call waits for a reply; 2 s unless the start function changes it
 
-	isVirtual bool
-	hasBench  bool // Maelstrom has no bench, so it gets no reports and saves.
-	seed      uint64
-	handlers  map[string]reflect.Value
-	serve     func(Request) Reply
-	observe   func()
-	hasOutput chan struct{} // wakes the writer in real time
-	warnings  sync.Map
+	isVirtual   bool
+	hasBench    bool // Maelstrom has no bench, so it gets no reports and saves.
+	seed        uint64
+	handlers    map[string]reflect.Value
+	serve       func(Request) Reply
+	observe     func()
+	observeLock sync.Locker   // the lock of Watch, or nil
+	hasOutput   chan struct{} // wakes the writer in real time
+	warnings    sync.Map
 
 	mu        sync.Mutex
 	outbox    []outgoing
@@ -78,7 +79,7 @@ func Run(start func(node *Node)) {
 	runtime.GOMAXPROCS(1)
 	gob.Register(Request{})
 	// What the program prints must not mix with its messages.
-	link := stdio{bufio.NewReader(os.Stdin), os.Stdout}
+	link := stdio{input: bufio.NewReader(os.Stdin), output: os.Stdout}
 	os.Stdout = os.Stderr
 	node, first := newNode(link)
 	if node.isVirtual {
@@ -526,20 +527,19 @@ type reportedEntry struct {
 //
 // If one goroutine owns the state, the lock is nil. report then asks that goroutine to call Report, and waits until it has.
 func (n *Node) Watch(lock sync.Locker, report func()) {
-	n.observe = func() {
-		if lock != nil {
-			lock.Lock()
-			defer lock.Unlock()
-		}
-		report()
-	}
+	n.observeLock, n.observe = lock, report
 }
 
 func (n *Node) observeRaft() {
-	if n.observe != nil {
-		n.observe()
-		finishedHandlers.Add(1)
+	if n.observe == nil {
+		return
 	}
+	defer finishedHandlers.Add(1)
+	if n.observeLock != nil {
+		n.observeLock.Lock()
+		defer n.observeLock.Unlock()
+	}
+	n.observe()
 }
 
 // Report sends the bench what has changed in the state of a Raft. Call it through Watch, or else after each change and before a
@@ -670,6 +670,9 @@ type gobsByPath map[string][]byte
 
 // encode returns the JSON of a value of the program, and warns of what this leaves out.
 func (n *Node) encode(value any) (json.RawMessage, gobsByPath) {
+	if encoded := encodePlain(value); encoded != nil {
+		return encoded, nil
+	}
 	encoded := mustEncode(value)
 	if !n.inspect(reflect.TypeOf(value)) {
 		return encoded, nil
@@ -696,7 +699,9 @@ func (n *Node) encode(value any) (json.RawMessage, gobsByPath) {
 // decodeWithGobs is the inverse of encode.
 func decodeWithGobs(encoded []byte, gobs gobsByPath, pointer any) {
 	if gobs == nil {
-		mustDecode(encoded, pointer)
+		if !decodePlain(encoded, pointer) {
+			mustDecode(encoded, pointer)
+		}
 		return
 	}
 	// JSON skips an interface that has methods, and reports that as a wrong type.
@@ -841,6 +846,145 @@ func mustDecode(encoded []byte, value any) {
 	}
 }
 
+// ---- The JSON of plain values. It equals that of encoding/json, which the race detector makes several times slower. ----
+
+// encodePlain returns nil unless a value is plain, or points to a plain one.
+func encodePlain(value any) []byte {
+	const usualLength = 128
+	if inner := reflect.Indirect(reflect.ValueOf(value)); inner.IsValid() {
+		if appendValue := jsonAppenderOf(inner.Type()); appendValue != nil {
+			return appendValue(make([]byte, 0, usualLength), inner)
+		}
+	}
+	return nil
+}
+
+// decodePlain returns false if encoding/json must fill the value instead.
+func decodePlain(encoded []byte, pointer any) bool {
+	value := reflect.Indirect(reflect.ValueOf(pointer))
+	return value.CanSet() && jsonAppenderOf(value.Type()) != nil && readPlain(encoded, value)
+}
+
+// A jsonAppender adds the JSON of a value to a buffer.
+type jsonAppender func(encoded []byte, value reflect.Value) []byte
+
+// jsonAppenders has the result of jsonAppenderOf for each type.
+var jsonAppenders sync.Map
+
+// jsonAppenderOf returns nil unless a type is plain: an int, a bool, a string, a Request, or a slice or a struct of plain types.
+// It has no exported methods, and no fields that are hidden, embedded or tagged.
+func jsonAppenderOf(kind reflect.Type) jsonAppender {
+	// A type that contains itself is not plain.
+	if known, isKnown := jsonAppenders.LoadOrStore(kind, jsonAppender(nil)); isKnown {
+		return known.(jsonAppender)
+	}
+	created := newJSONAppender(kind)
+	jsonAppenders.Store(kind, created)
+	return created
+}
+
+func newJSONAppender(kind reflect.Type) jsonAppender {
+	switch zero := reflect.Zero(kind); {
+	case kind == reflect.TypeFor[Request]():
+		return func(encoded []byte, value reflect.Value) []byte {
+			request, _ := reflect.TypeAssert[Request](value)
+			return append(encoded, cmp.Or(request.text, "null")...)
+		}
+	case reflect.PointerTo(kind).NumMethod() > 0:
+		return nil
+	case zero.CanInt():
+		return func(encoded []byte, value reflect.Value) []byte { return strconv.AppendInt(encoded, value.Int(), 10) }
+	case kind.Kind() == reflect.Bool:
+		return func(encoded []byte, value reflect.Value) []byte { return strconv.AppendBool(encoded, value.Bool()) }
+	case kind.Kind() == reflect.String:
+		return func(encoded []byte, value reflect.Value) []byte { return appendJSONText(encoded, value.String()) }
+	case kind.Kind() == reflect.Slice:
+		return jsonSliceAppender(jsonAppenderOf(kind.Elem()))
+	case kind.Kind() == reflect.Struct:
+		return jsonStructAppender(kind)
+	}
+	return nil
+}
+
+func jsonSliceAppender(appendElement jsonAppender) jsonAppender {
+	if appendElement == nil {
+		return nil
+	}
+	return func(encoded []byte, value reflect.Value) []byte {
+		if value.IsNil() {
+			return append(encoded, "null"...)
+		}
+		encoded = append(encoded, '[')
+		for at := range value.Len() {
+			if at > 0 {
+				encoded = append(encoded, ',')
+			}
+			encoded = appendElement(encoded, value.Index(at))
+		}
+		return append(encoded, ']')
+	}
+}
+
+func jsonStructAppender(kind reflect.Type) jsonAppender {
+	names, fields := make([]string, kind.NumField()), make([]jsonAppender, kind.NumField())
+	for at := range fields {
+		field := kind.Field(at)
+		names[at], fields[at] = `"`+field.Name+`":`, jsonAppenderOf(field.Type)
+		if fields[at] == nil || !field.IsExported() || field.Anonymous || field.Tag != "" {
+			return nil
+		}
+	}
+	return func(encoded []byte, value reflect.Value) []byte {
+		encoded = append(encoded, '{')
+		for at, appendField := range fields {
+			if at > 0 {
+				encoded = append(encoded, ',')
+			}
+			encoded = appendField(append(encoded, names[at]...), value.Field(at))
+		}
+		return append(encoded, '}')
+	}
+}
+
+// readPlain fills a value of a plain type. It gives up at anything that a jsonAppender would not write.
+func readPlain(encoded jsonText, value reflect.Value) bool {
+	switch kind := value.Kind(); {
+	case !value.IsValid() || len(encoded) == 0:
+		return false
+	case value.Type() == reflect.TypeFor[Request]():
+		value.Set(reflect.ValueOf(encoded.request()))
+	case value.CanInt():
+		number, err := strconv.ParseInt(string(encoded), 10, value.Type().Bits())
+		if err != nil {
+			return false
+		}
+		value.SetInt(number)
+	case kind == reflect.Bool && (encoded[0] == 't' || encoded[0] == 'f'):
+		value.SetBool(encoded[0] == 't')
+	case kind == reflect.String && encoded[0] == '"':
+		value.SetString(encoded.text())
+	case kind == reflect.Slice && encoded[0] == 'n':
+		value.SetZero()
+	case kind == reflect.Slice && encoded[0] == '[' && value.IsNil():
+		elements := encoded.elements()
+		value.Set(reflect.MakeSlice(value.Type(), len(elements), len(elements)))
+		for at, element := range elements {
+			if !readPlain(element, value.Index(at)) {
+				return false
+			}
+		}
+	case kind == reflect.Struct && encoded[0] == '{':
+		for name, part := range encoded.fields() {
+			if !readPlain(part, value.FieldByName(string(name))) {
+				return false
+			}
+		}
+	default:
+		return false
+	}
+	return true
+}
+
 // ---- The JSON around the program's values. encoding/json would read each message several times, and the race detector makes that slow. ----
 
 // jsonText is valid JSON.
@@ -950,6 +1094,15 @@ func (object jsonText) fields() iter.Seq2[jsonText, jsonText] {
 	}
 }
 
+// elements returns the JSON of each element of an array.
+func (array jsonText) elements() (elements []jsonText) {
+	for at := 1; at < len(array)-1; {
+		end := array.endOfValue(at)
+		elements, at = append(elements, array[at:end].trimmed(' ')), end+1
+	}
+	return elements
+}
+
 // endOfValue returns the position of the colon, comma or bracket that follows the value at a position.
 //
 //go:norace
@@ -1004,7 +1157,7 @@ func (value jsonText) text() string {
 }
 
 func appendJSONText(encoded []byte, text string) []byte {
-	if strings.ContainsFunc(text, func(sign rune) bool { return sign < ' ' || sign == '"' || sign == '\\' }) {
+	if strings.ContainsFunc(text, func(sign rune) bool { return sign < ' ' || sign > '~' || sign == '"' || sign == '\\' }) {
 		return append(encoded, mustEncode(text)...)
 	}
 	return append(append(append(encoded, '"'), text...), '"')
@@ -1016,6 +1169,7 @@ func appendJSONText(encoded []byte, text string) []byte {
 type stdio struct {
 	input  *bufio.Reader
 	output io.Writer
+	lines  []byte // the buffer of write, so goroutines that write at the same time need links of their own
 }
 
 // receive ends the process when its input ends.
@@ -1027,9 +1181,8 @@ func (link stdio) receive() ([]byte, incoming) {
 	return line, jsonText(line).message()
 }
 
-func (link stdio) write(src string, messages ...outgoing) {
-	const usualLength = 256
-	lines := make([]byte, 0, len(messages)*usualLength)
+func (link *stdio) write(src string, messages ...outgoing) {
+	lines := link.lines[:0]
 	for _, message := range messages {
 		body, isEncoded := message.body.(json.RawMessage)
 		if !isEncoded {
@@ -1039,6 +1192,7 @@ func (link stdio) write(src string, messages ...outgoing) {
 		lines = appendJSONText(append(lines, `,"dest":`...), message.dest)
 		lines = append(append(append(lines, `,"body":`...), body...), "}\n"...)
 	}
+	link.lines = lines
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
 	}
@@ -1130,6 +1284,7 @@ const noRaceDetector = "This run was without Go's race detector. Adrift uses it 
 var adriftScheduler interface {
 	Direct(file *os.File) io.ReadWriter
 	Begin(seed uint64)
+	Bind(lock sync.Locker) sync.Locker
 	AllowDelays(turn, msMax int64)
 	NoteChange()
 	ResumeOne() bool
@@ -1141,6 +1296,7 @@ type withoutScheduler struct{}
 
 func (withoutScheduler) Direct(file *os.File) io.ReadWriter                     { return file }
 func (withoutScheduler) Begin(uint64)                                           {}
+func (withoutScheduler) Bind(lock sync.Locker) sync.Locker                      { return lock }
 func (withoutScheduler) AllowDelays(int64, int64)                               {}
 func (withoutScheduler) NoteChange()                                            {}
 func (withoutScheduler) ResumeOne() bool                                        { return false }
@@ -1155,7 +1311,7 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.src, answer})
-	go watchTurns(link, n.ID)
+	go watchTurns(stdio{output: link.output}, n.ID)
 	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
 	link.input.Reset(adriftScheduler.Direct(os.Stdin))
 	link.output = adriftScheduler.Direct(link.output.(*os.File))
@@ -1184,6 +1340,7 @@ type turnTaker struct {
 	// Since when messages have waited for a report. Zero if none waits.
 	heldSince time.Time
 	locks     lockWatch
+	turnLine  json.RawMessage // the buffer of endTurn
 }
 
 func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
@@ -1227,6 +1384,7 @@ func (t *turnTaker) startProgram(start func(*Node)) {
 		start(t.Node)
 		hasStarted.Store(true)
 		go func() {
+			t.observeLock = adriftScheduler.Bind(t.observeLock)
 			for {
 				t.observing.take()
 				t.isObserving.Store(true)
@@ -1283,14 +1441,15 @@ func (t *turnTaker) endTurn(wakeMs int64) (lines []outgoing) {
 	})
 	t.locks.check(t)
 	reports, saved := t.takeState()
-	turn := `{"type":"turn","wake":` + strconv.FormatInt(wakeMs, 10)
+	turn := strconv.AppendInt(append(t.turnLine[:0], `{"type":"turn","wake":`...), wakeMs, 10)
 	if t.isDelaying || t.isObserving.Load() {
-		turn += `,"awaits":true`
+		turn = append(turn, `,"awaits":true`...)
 	}
 	if saved != nil {
-		turn += `,"save":` + string(saved)
+		turn = append(append(turn, `,"save":`...), saved...)
 	}
-	return slices.Concat(lines, reports, t.takeReported(), []outgoing{{"bench", json.RawMessage(turn + "}")}})
+	t.turnLine = append(turn, '}')
+	return append(append(append(lines, reports...), t.takeReported()...), outgoing{"bench", t.turnLine})
 }
 
 type delayLine struct {
@@ -1632,6 +1791,7 @@ func returnsThatKeep(lock place) []string {
 		source, _ = os.ReadFile(filepath.Base(lock.file))
 	}
 	lines := strings.Split(string(source), "\n")
+	returnStatement := regexp.MustCompile(`^return\b`)
 	unlockedAt := math.MaxInt // the indent of the block that has unlocked
 	for at := lock.line; at < len(lines) && lines[at] != "}"; at++ {
 		code := strings.TrimLeft(lines[at], " \t")
@@ -1648,12 +1808,6 @@ func returnsThatKeep(lock place) []string {
 	return []string{fmt.Sprintf("The goroutine that took the lock at %v has ended.", lock)}
 }
 
-var (
-	returnStatement = regexp.MustCompile(`^return\b`)
-	dumpHeading     = regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
-	dumpFrame       = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
-)
-
 // allGoroutines returns all but the caller.
 func allGoroutines() []goroutine {
 	return dumpGoroutines(true)[1:]
@@ -1661,6 +1815,8 @@ func allGoroutines() []goroutine {
 
 // dumpGoroutines returns the caller first.
 func dumpGoroutines(withOthers bool) (all []goroutine) {
+	dumpHeading := regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
+	dumpFrame := regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
 	dump := make([]byte, 4<<20)
 	_, libraryFile, _, _ := runtime.Caller(0)
 	// Go's own files are beside that of any of its functions.

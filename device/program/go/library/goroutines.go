@@ -112,6 +112,7 @@ func returnsThatKeep(lock place) []string {
 		source, _ = os.ReadFile(filepath.Base(lock.file))
 	}
 	lines := strings.Split(string(source), "\n")
+	returnStatement := regexp.MustCompile(`^return\b`)
 	unlockedAt := math.MaxInt // the indent of the block that has unlocked
 	for at := lock.line; at < len(lines) && lines[at] != "}"; at++ {
 		code := strings.TrimLeft(lines[at], " \t")
@@ -128,12 +129,6 @@ func returnsThatKeep(lock place) []string {
 	return []string{fmt.Sprintf("The goroutine that took the lock at %v has ended.", lock)}
 }
 
-var (
-	returnStatement = regexp.MustCompile(`^return\b`)
-	dumpHeading     = regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
-	dumpFrame       = regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
-)
-
 // allGoroutines returns all but the caller.
 func allGoroutines() []goroutine {
 	return dumpGoroutines(true)[1:]
@@ -141,6 +136,8 @@ func allGoroutines() []goroutine {
 
 // dumpGoroutines returns the caller first.
 func dumpGoroutines(withOthers bool) (all []goroutine) {
+	dumpHeading := regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
+	dumpFrame := regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
 	dump := make([]byte, 4<<20)
 	_, libraryFile, _, _ := runtime.Caller(0)
 	// Go's own files are beside that of any of its functions.

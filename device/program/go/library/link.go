@@ -14,6 +14,7 @@ import (
 type stdio struct {
 	input  *bufio.Reader
 	output io.Writer
+	lines  []byte // the buffer of write, so goroutines that write at the same time need links of their own
 }
 
 // receive ends the process when its input ends.
@@ -25,9 +26,8 @@ func (link stdio) receive() ([]byte, incoming) {
 	return line, jsonText(line).message()
 }
 
-func (link stdio) write(src string, messages ...outgoing) {
-	const usualLength = 256
-	lines := make([]byte, 0, len(messages)*usualLength)
+func (link *stdio) write(src string, messages ...outgoing) {
+	lines := link.lines[:0]
 	for _, message := range messages {
 		body, isEncoded := message.body.(json.RawMessage)
 		if !isEncoded {
@@ -37,6 +37,7 @@ func (link stdio) write(src string, messages ...outgoing) {
 		lines = appendJSONText(append(lines, `,"dest":`...), message.dest)
 		lines = append(append(append(lines, `,"body":`...), body...), "}\n"...)
 	}
+	link.lines = lines
 	if _, err := link.output.Write(lines); err != nil {
 		os.Exit(0)
 	}

@@ -118,6 +118,15 @@ func (object jsonText) fields() iter.Seq2[jsonText, jsonText] {
 	}
 }
 
+// elements returns the JSON of each element of an array.
+func (array jsonText) elements() (elements []jsonText) {
+	for at := 1; at < len(array)-1; {
+		end := array.endOfValue(at)
+		elements, at = append(elements, array[at:end].trimmed(' ')), end+1
+	}
+	return elements
+}
+
 // endOfValue returns the position of the colon, comma or bracket that follows the value at a position.
 //
 //go:norace
@@ -172,7 +181,7 @@ func (value jsonText) text() string {
 }
 
 func appendJSONText(encoded []byte, text string) []byte {
-	if strings.ContainsFunc(text, func(sign rune) bool { return sign < ' ' || sign == '"' || sign == '\\' }) {
+	if strings.ContainsFunc(text, func(sign rune) bool { return sign < ' ' || sign > '~' || sign == '"' || sign == '\\' }) {
 		return append(encoded, mustEncode(text)...)
 	}
 	return append(append(append(encoded, '"'), text...), '"')

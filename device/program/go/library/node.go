@@ -25,14 +25,15 @@ type Node struct {
 	Peers       []string      // the names of the other nodes
 	CallTimeout time.Duration // how long Call waits for a reply; 2 s unless the start function changes it
 
-	isVirtual bool
-	hasBench  bool // Maelstrom has no bench, so it gets no reports and saves.
-	seed      uint64
-	handlers  map[string]reflect.Value
-	serve     func(Request) Reply
-	observe   func()
-	hasOutput chan struct{} // wakes the writer in real time
-	warnings  sync.Map
+	isVirtual   bool
+	hasBench    bool // Maelstrom has no bench, so it gets no reports and saves.
+	seed        uint64
+	handlers    map[string]reflect.Value
+	serve       func(Request) Reply
+	observe     func()
+	observeLock sync.Locker   // the lock of Watch, or nil
+	hasOutput   chan struct{} // wakes the writer in real time
+	warnings    sync.Map
 
 	mu        sync.Mutex
 	outbox    []outgoing
@@ -57,7 +58,7 @@ func Run(start func(node *Node)) {
 	runtime.GOMAXPROCS(1)
 	gob.Register(Request{})
 	// What the program prints must not mix with its messages.
-	link := stdio{bufio.NewReader(os.Stdin), os.Stdout}
+	link := stdio{input: bufio.NewReader(os.Stdin), output: os.Stdout}
 	os.Stdout = os.Stderr
 	node, first := newNode(link)
 	if node.isVirtual {

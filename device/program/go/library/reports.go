@@ -35,20 +35,19 @@ type reportedEntry struct {
 //
 // If one goroutine owns the state, the lock is nil. report then asks that goroutine to call Report, and waits until it has.
 func (n *Node) Watch(lock sync.Locker, report func()) {
-	n.observe = func() {
-		if lock != nil {
-			lock.Lock()
-			defer lock.Unlock()
-		}
-		report()
-	}
+	n.observeLock, n.observe = lock, report
 }
 
 func (n *Node) observeRaft() {
-	if n.observe != nil {
-		n.observe()
-		finishedHandlers.Add(1)
+	if n.observe == nil {
+		return
 	}
+	defer finishedHandlers.Add(1)
+	if n.observeLock != nil {
+		n.observeLock.Lock()
+		defer n.observeLock.Unlock()
+	}
+	n.observe()
 }
 
 // Report sends the bench what has changed in the state of a Raft. Call it through Watch, or else after each change and before a

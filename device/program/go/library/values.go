@@ -19,6 +19,9 @@ type gobsByPath map[string][]byte
 
 // encode returns the JSON of a value of the program, and warns of what this leaves out.
 func (n *Node) encode(value any) (json.RawMessage, gobsByPath) {
+	if encoded := encodePlain(value); encoded != nil {
+		return encoded, nil
+	}
 	encoded := mustEncode(value)
 	if !n.inspect(reflect.TypeOf(value)) {
 		return encoded, nil
@@ -45,7 +48,9 @@ func (n *Node) encode(value any) (json.RawMessage, gobsByPath) {
 // decodeWithGobs is the inverse of encode.
 func decodeWithGobs(encoded []byte, gobs gobsByPath, pointer any) {
 	if gobs == nil {
-		mustDecode(encoded, pointer)
+		if !decodePlain(encoded, pointer) {
+			mustDecode(encoded, pointer)
+		}
 		return
 	}
 	// JSON skips an interface that has methods, and reports that as a wrong type.

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -25,6 +26,7 @@ const noRaceDetector = "This run was without Go's race detector. Adrift uses it 
 var adriftScheduler interface {
 	Direct(file *os.File) io.ReadWriter
 	Begin(seed uint64)
+	Bind(lock sync.Locker) sync.Locker
 	AllowDelays(turn, msMax int64)
 	NoteChange()
 	ResumeOne() bool
@@ -36,6 +38,7 @@ type withoutScheduler struct{}
 
 func (withoutScheduler) Direct(file *os.File) io.ReadWriter                     { return file }
 func (withoutScheduler) Begin(uint64)                                           {}
+func (withoutScheduler) Bind(lock sync.Locker) sync.Locker                      { return lock }
 func (withoutScheduler) AllowDelays(int64, int64)                               {}
 func (withoutScheduler) NoteChange()                                            {}
 func (withoutScheduler) ResumeOne() bool                                        { return false }
@@ -50,7 +53,7 @@ func (n *Node) runInVirtualTime(link stdio, first incoming, start func(*Node)) {
 	answer["turns"], answer["threads"] = true, true
 	answer["delays"] = adriftScheduler != withoutScheduler{}
 	link.write(n.ID, outgoing{first.src, answer})
-	go watchTurns(link, n.ID)
+	go watchTurns(stdio{output: link.output}, n.ID)
 	// The bench sends nothing between "init" and the end of this turn, so the buffer is empty.
 	link.input.Reset(adriftScheduler.Direct(os.Stdin))
 	link.output = adriftScheduler.Direct(link.output.(*os.File))
@@ -79,6 +82,7 @@ type turnTaker struct {
 	// Since when messages have waited for a report. Zero if none waits.
 	heldSince time.Time
 	locks     lockWatch
+	turnLine  json.RawMessage // the buffer of endTurn
 }
 
 func (t *turnTaker) run(link stdio, first incoming, start func(*Node)) {
@@ -122,6 +126,7 @@ func (t *turnTaker) startProgram(start func(*Node)) {
 		start(t.Node)
 		hasStarted.Store(true)
 		go func() {
+			t.observeLock = adriftScheduler.Bind(t.observeLock)
 			for {
 				t.observing.take()
 				t.isObserving.Store(true)
@@ -178,14 +183,15 @@ func (t *turnTaker) endTurn(wakeMs int64) (lines []outgoing) {
 	})
 	t.locks.check(t)
 	reports, saved := t.takeState()
-	turn := `{"type":"turn","wake":` + strconv.FormatInt(wakeMs, 10)
+	turn := strconv.AppendInt(append(t.turnLine[:0], `{"type":"turn","wake":`...), wakeMs, 10)
 	if t.isDelaying || t.isObserving.Load() {
-		turn += `,"awaits":true`
+		turn = append(turn, `,"awaits":true`...)
 	}
 	if saved != nil {
-		turn += `,"save":` + string(saved)
+		turn = append(append(turn, `,"save":`...), saved...)
 	}
-	return slices.Concat(lines, reports, t.takeReported(), []outgoing{{"bench", json.RawMessage(turn + "}")}})
+	t.turnLine = append(turn, '}')
+	return append(append(append(lines, reports...), t.takeReported()...), outgoing{"bench", t.turnLine})
 }
 
 type delayLine struct {

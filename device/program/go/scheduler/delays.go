@@ -95,8 +95,8 @@ func Pause(place, before string) {
 	if draw%16 >= chancesAt(ofPlace) {
 		return
 	}
-	goroutine, isInBubble := identify()
-	if !isInBubble {
+	goroutine := caller()
+	if goroutine == outside {
 		return
 	}
 	delayCount++
@@ -205,12 +205,22 @@ func mix(state, value uint64) uint64 {
 	return x ^ x>>31
 }
 
-// identify reads the first line of the caller's stack, such as "goroutine 7 [running, synctest bubble 1]:". A goroutine is outside
-// the bubble if it was started before Run.
-func identify() (id int, isInBubble bool) {
+// outside stands for a goroutine that was started before Run, and for each in real time.
+const outside = 0
+
+// caller reads the goroutine's id from the first line of its stack, such as "goroutine 7 [running, synctest bubble 1]:".
+//
+//go:norace
+func caller() int {
+	if !isVirtual {
+		return outside
+	}
 	heading := make([]byte, 64)
 	heading, _, _ = bytes.Cut(heading[:runtime.Stack(heading, false)], []byte("\n"))
 	number, state, _ := bytes.Cut(heading[len("goroutine "):], []byte(" "))
-	id, _ = strconv.Atoi(string(number))
-	return id, bytes.Contains(state, []byte("synctest"))
+	if !bytes.Contains(state, []byte("synctest")) {
+		return outside
+	}
+	id, _ := strconv.Atoi(string(number))
+	return id
 }

@@ -18,7 +18,7 @@ type Mutex struct {
 	inner sync.Mutex
 }
 
-func (m *Mutex) Lock()         { m.queue.join(exclusive, true); m.inner.Lock() }
+func (m *Mutex) Lock()         { m.queue.join(caller(), exclusive, true); m.inner.Lock() }
 func (m *Mutex) TryLock() bool { return m.queue.try(exclusive, m.inner.TryLock) }
 func (m *Mutex) Unlock()       { m.inner.Unlock(); m.queue.release() }
 
@@ -28,10 +28,10 @@ type RWMutex struct {
 	inner sync.RWMutex
 }
 
-func (m *RWMutex) Lock()                { m.queue.join(exclusive, true); m.inner.Lock() }
+func (m *RWMutex) Lock()                { m.queue.join(caller(), exclusive, true); m.inner.Lock() }
 func (m *RWMutex) TryLock() bool        { return m.queue.try(exclusive, m.inner.TryLock) }
 func (m *RWMutex) Unlock()              { m.inner.Unlock(); m.queue.release() }
-func (m *RWMutex) RLock()               { m.queue.join(shared, true); m.inner.RLock() }
+func (m *RWMutex) RLock()               { m.queue.join(caller(), shared, true); m.inner.RLock() }
 func (m *RWMutex) TryRLock() bool       { return m.queue.try(shared, m.inner.TryRLock) }
 func (m *RWMutex) RUnlock()             { m.inner.RUnlock(); m.queue.release() }
 func (m *RWMutex) RLocker() sync.Locker { return (*readLocker)(m) }
@@ -40,6 +40,26 @@ type readLocker RWMutex
 
 func (r *readLocker) Lock()   { (*RWMutex)(r).RLock() }
 func (r *readLocker) Unlock() { (*RWMutex)(r).RUnlock() }
+
+// Bind returns a lock for the calling goroutine alone, which saves the cost of identifying it at each Lock.
+func (Scheduler) Bind(lock sync.Locker) sync.Locker {
+	switch m := lock.(type) {
+	case *Mutex:
+		return &boundLock{caller(), &m.queue, &m.inner}
+	case *RWMutex:
+		return &boundLock{caller(), &m.queue, &m.inner}
+	}
+	return lock
+}
+
+type boundLock struct {
+	goroutine int
+	queue     *queue
+	inner     sync.Locker
+}
+
+func (b *boundLock) Lock()   { b.queue.join(b.goroutine, exclusive, true); b.inner.Lock() }
+func (b *boundLock) Unlock() { b.inner.Unlock(); b.queue.release() }
 
 type mode bool
 
@@ -70,12 +90,8 @@ var waiters *claim
 // join returns whether the caller may take the lock. Goroutines outside the bubble use only Go's lock.
 //
 //go:norace
-func (q *queue) join(wanted mode, mayWait bool) bool {
-	if !isVirtual {
-		return true
-	}
-	id, isInBubble := identify()
-	if !isInBubble {
+func (q *queue) join(id int, wanted mode, mayWait bool) bool {
+	if id == outside {
 		return true
 	}
 	own := &claim{goroutine: id, mode: wanted, queue: q}
@@ -108,7 +124,7 @@ func (q *queue) join(wanted mode, mayWait bool) bool {
 }
 
 func (q *queue) try(wanted mode, tryInner func() bool) bool {
-	if !q.join(wanted, false) {
+	if !q.join(caller(), wanted, false) {
 		return false
 	}
 	isTaken := tryInner()
@@ -156,8 +172,8 @@ func (q *queue) release() {
 		q.first = nil
 		return
 	}
-	id, isInBubble := identify()
-	if !isInBubble {
+	id := caller()
+	if id == outside {
 		return
 	}
 	removed := &q.first
@@ -180,7 +196,7 @@ func noteProgress() {
 	if waiters == nil {
 		return
 	}
-	id, _ := identify()
+	id := caller()
 	for waiter := waiters; waiter != nil; waiter = waiter.nextWaiter {
 		for each := waiter.queue.first; each != nil && each.isGranted; each = each.next {
 			if each.goroutine == id {
