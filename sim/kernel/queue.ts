@@ -17,6 +17,8 @@ export const noTicket: Ticket = -1;
 
 /** The maximum number of waiting events: a run that needs more has a leak. A ticket is slot + version * slotsMax. */
 const slotsMax = 1 << 20;
+/** The arrays double as needed. They start small, since a search creates thousands of short runs. */
+const initialSlots = 8;
 
 /** The events of one world, and its clock. */
 export class EventQueue {
@@ -26,16 +28,16 @@ export class EventQueue {
 
   // The heap: one position for each waiting event, including cancelled ones.
   private size = 0;
-  private heapTimes = new Float64Array(1024);
-  private heapOrders = new Float64Array(1024);
-  private heapSlots = new Int32Array(1024);
+  private heapTimes = new Float64Array(initialSlots);
+  private heapOrders = new Float64Array(initialSlots);
+  private heapSlots = new Int32Array(initialSlots);
 
   // The slots. A slot's version counts its uses, so that a stale ticket cannot cancel a later event.
   private readonly handlers: EventHandler[] = [];
-  private as = new Int32Array(1024);
-  private bs = new Int32Array(1024);
-  private versions = new Uint32Array(1024);
-  private freeSlots = new Int32Array(1024);
+  private as = new Int32Array(initialSlots);
+  private bs = new Int32Array(initialSlots);
+  private versions = new Uint32Array(initialSlots);
+  private freeSlots = new Int32Array(initialSlots);
   private freeCount = 0;
 
   /** The present time in microseconds: that of the current or latest event. */

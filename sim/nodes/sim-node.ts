@@ -153,7 +153,7 @@ export class SimNode {
    * once.
    */
   peek(body: Body): Body | null {
-    const message = { src: observer, dest: this.#settings.id, body: { ...body, msg_id: 0 } };
+    const message = { src: observer, dest: this.#settings.id, body: { msg_id: 0, ...body } };
     let answer: Body | null = null;
     // Before its first turn, a node has no state, and what it did in this one would be lost.
     if (this.#turnedAtMs === null) return null;

@@ -23,7 +23,7 @@ const instancePrototype = {};
 /** One assignment to a far index creates a longer list, whose copy would fill the heap. */
 const itemsMax = 5_000_000;
 
-const functionText = { value: Object.freeze(() => "[function]") };
+const functionText = Object.freeze(() => "[function]");
 
 const rereads = new WeakMap<object, () => Iterable<never>>();
 
@@ -32,12 +32,12 @@ export function reread<Item>(list: Iterable<Item>): Iterable<Item> {
   return rereads.get(list)?.() ?? list;
 }
 
-/** The functions in the learner's objects, by the functions that carry their calls. */
-const methods = new WeakMap<object, CallableFunction>();
+/** The key of a learner's method in the function that carries its calls. Each run creates many, so a `WeakMap` is too slow. */
+const method = Symbol("method");
 
 /** The source text of an export or a method of the learner; `null` for any other value. */
 export function sourceOf(carried: unknown): string | null {
-  const original = methods.get(Object(carried));
+  const original = Object(carried)[method];
   return original === undefined ? null : Function.prototype.toString.call(original);
 }
 
@@ -123,9 +123,10 @@ export class Crossing {
         crossing.#calls?.leave();
       }
     };
-    if (owner !== undefined && !this.#isToLearner) methods.set(wrapped, original);
+    wrapped[method] = owner === undefined || this.#isToLearner ? undefined : original;
     // In a message, the function would otherwise appear as the source above.
-    return Object.defineProperty(wrapped, "toString", functionText);
+    wrapped.toString = functionText;
+    return wrapped;
   }
 
   #copy(value: object, copies: Copies): unknown {
@@ -158,7 +159,7 @@ export class Crossing {
     for (const key of Object.keys(value)) {
       const isLive = Object.getOwnPropertyDescriptor(value, key)?.get !== undefined;
       if (isLive || key === "__proto__") this.#forward(value, copy, key, true);
-      else copy[key] = this.carry(Reflect.get(value, key), value, copies);
+      else copy[key] = this.carry((value as Fields)[key], value, copies);
     }
     if (!isPlain)
       for (const key of keysOf(value)) if (!Object.hasOwn(copy, key)) this.#forward(value, copy, key, false);

@@ -1,10 +1,6 @@
-/**
- * A run in which nothing happens without a step: each message waits, and so does each timer. After the last step the network
- * is calm, and the nodes must finish their work.
- */
+/** A run in which nothing happens without a step: each message waits, and so does each timer. */
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
-import { problemOf, type SmallRun } from "../../../sim/nodes/surprises.ts";
 import type { Problem } from "../check.ts";
 import { beat } from "../judge/pulse.ts";
 import { HeldRun, horizonUs } from "../play/held-run.ts";
@@ -34,7 +30,7 @@ export type MessageStep = {
   readonly age: number;
 };
 
-const durationUs = { step: 1_000, prompt: 10 };
+export const durationUs = { step: 1_000, prompt: 10 };
 /** Each node's wall clock is this far ahead of the previous node's, so that no program passes by comparing them. */
 const clockStepMs = 60_000;
 /** No step ends a longer timer, so that a pause that keeps growing still ends before the clocks overflow. */
@@ -54,27 +50,28 @@ export class FreeRun extends HeldRun {
   waiting: Flight[] = [];
   /** Set if the nodes were still sending when the run was ended. */
   isStorm = false;
+  /** The first one that `judge` has found. */
+  problem: Problem | null = null;
+  /** Counts the nodes' turns. */
+  turns = 0;
+  readonly rules: RunRules;
+  readonly story: RunStory | undefined;
   readonly #task: Task;
   readonly #setup: Setup;
-  readonly #rules: RunRules;
-  readonly #story: RunStory | undefined;
   /** The messages that steps have delivered, if they can be repeated. */
   readonly #arrived: Flight[] = [];
   readonly #prompt: Flight[] = [];
   /** What outages have held back. */
   #late: Flight[] = [];
   readonly #dead = new Set<string>();
-  #problem: Problem | null = null;
-  #turns = 0;
-  #calmRounds = 0;
 
   constructor(task: Task, setup: Setup, rules: RunRules, seed: number, story?: RunStory) {
     const clocksMs = Object.fromEntries(setup.ids.map((id, place) => [id, place * clockStepMs]));
     super(rules, { ids: setup.ids, seed, clocksMs }, story?.recording);
     this.#task = task;
     this.#setup = setup;
-    this.#rules = rules;
-    this.#story = story;
+    this.rules = rules;
+    this.story = story;
     for (const [id, ms] of Object.entries(clocksMs)) this.world.clockOf(id).jumpWall(ms * 1_000);
     this.#finishTurns();
     if (task.opensAt !== undefined) this.take({ kind: "request", node: task.opensAt, offer: 0 });
@@ -83,11 +80,15 @@ export class FreeRun extends HeldRun {
   }
 
   get isOver(): boolean {
-    return this.#problem !== null || this.world.hasFailed || this.isStorm;
+    return this.problem !== null || this.world.hasFailed || this.isStorm;
   }
 
   get isSettled(): boolean {
-    return this.waiting.length === 0 && this.#nextTimerUs() > horizonUs;
+    return this.waiting.length === 0 && this.nextTimerUs > horizonUs;
+  }
+
+  get nextTimerUs(): number {
+    return Math.min(...this.ids.map((id) => this.clockOf(id).dueUs));
   }
 
   /** The messages to which a step of this kind can apply. */
@@ -105,7 +106,7 @@ export class FreeRun extends HeldRun {
 
   /** The step that ends the earliest timer, if one runs. */
   stepForTimer(): Step | undefined {
-    const node = this.ids.find((id) => this.allows("timer", id) && this.clockOf(id).dueUs === this.#nextTimerUs());
+    const node = this.ids.find((id) => this.allows("timer", id) && this.clockOf(id).dueUs === this.nextTimerUs);
     return node === undefined ? undefined : { kind: "timer", node };
   }
 
@@ -116,7 +117,7 @@ export class FreeRun extends HeldRun {
 
   /** How many different requests a client can make at a node now. */
   offersAt(node: string): number {
-    return this.#dead.has(node) ? 0 : this.#rules.requestsAt(node, this).length;
+    return this.#dead.has(node) ? 0 : this.rules.requestsAt(node, this).length;
   }
 
   /** Whether the task allows this now, and it would have an effect. */
@@ -132,12 +133,12 @@ export class FreeRun extends HeldRun {
   take(step: Step | undefined): void {
     if (step === undefined || this.isOver) return;
     this.steps.push(step);
-    this.#pass(step.kind === "wait" ? step.ms * 1_000 : durationUs.step);
-    if (step.kind === "wait") this.#story?.waited(step.ms);
+    this.pass(step.kind === "wait" ? step.ms * 1_000 : durationUs.step);
+    if (step.kind === "wait") this.story?.waited(step.ms);
     else if (step.kind === "request") this.#request(step.node, step.offer);
     else if (step.kind === "timeouts") this.#timeOut(step.node, step.times);
     else if (step.kind === "outage") this.#endure(step);
-    else if (step.kind === "release") this.#release(step.node);
+    else if (step.kind === "release") this.release(step.node);
     else if ("from" in step) this.#move(step);
     else if (this.allows(step.kind, step.node)) this.#act(step.kind, step.node);
   }
@@ -147,59 +148,14 @@ export class FreeRun extends HeldRun {
     for (const move of moves) this.take(typeof move === "function" ? move(this) : move);
   }
 
-  /**
-   * Lets all messages arrive within 1 ms and all timers end, until the judge is satisfied. Returns what is still wrong after
-   * `turnsMax` turns, or when nothing more can happen.
-   */
-  end(turnsMax: number): Problem | null {
-    const { judgeEnd = () => null, endsAtOnce } = this.#rules;
-    if (endsAtOnce) return this.#problem ?? problemOf(this.summary, () => null);
-    this.#release();
-    if (!this.isOver) this.#story?.calmed(this.waiting.length > 0);
-    const judge = (run: SmallRun) => judgeEnd(run, this.waiting.length === 0 && !Number.isFinite(this.#nextTimerUs()));
-    const beganUs = this.world.nowUs;
-    this.#turns = 0;
-    // A forgotten timer may still do harm, so a few end even if the work is done.
-    this.#runCalm(50 + 2 * this.ids.length * this.waiting.length, this.ids.length, null);
-    for (;;) {
-      const problem = this.#problem ?? problemOf({ ...this.summary, isEndless: this.isStorm }, judge);
-      if (problem === null || this.isOver || this.isSettled) return problem;
-      if (this.#turns >= turnsMax) {
-        this.isStorm = this.waiting.length > turnsMax;
-        return problem;
-      }
-      // Later on, timers may be late, so that a short one cannot use up the turns before a long one ends.
-      this.#runCalm(2 * this.#turns + 1, Number.POSITIVE_INFINITY, 4 * this.#turns > turnsMax ? beganUs : null);
-    }
+  deliver(flight: Flight): void {
+    if (this.isOver) return;
+    this.world.deliver(flight);
+    this.#finishTurns();
   }
 
-  protected hold(flights: readonly Flight[]): void {
-    for (const flight of flights)
-      (this.#task.isPrompt?.(flight.message, this.#setup) ? this.#prompt : this.waiting).push(flight);
-  }
-
-  /** Runs up to this number of turns since the calm began, and ends timers at `timeoutsMax` moments at most. */
-  #runCalm(turns: number, timeoutsMax: number, lateSinceUs: number | null): void {
-    for (let timeouts = 0; this.#turns < turns && !this.isOver && !this.isSettled; ) {
-      const { nowUs } = this.world;
-      const due = this.waiting;
-      this.waiting = [];
-      if (due.length === 0 && timeouts++ === timeoutsMax) return;
-      const latenessUs = lateSinceUs === null ? 0 : Math.floor((nowUs - lateSinceUs) / 200);
-      const pauseUs =
-        due.length > 0 ? 0 : Math.min(Math.max(this.#nextTimerUs() - nowUs, latenessUs), horizonUs - nowUs);
-      this.#pass(Math.max(pauseUs, durationUs.step));
-      // In a fixed order, the same node would win each tie, and duels would end by luck.
-      if (this.#rules.hasDuels && this.#calmRounds++ % 2 === 1) due.reverse();
-      for (const flight of due) {
-        if (!this.isOver && !this.#dead.has(flight.message.dest)) this.#story?.receivedInCalm(flight.message);
-        this.#deliver(flight);
-      }
-      this.#endTimers();
-    }
-  }
-
-  #endTimers(): void {
+  /** Ends the timers that are due. */
+  endTimers(): void {
     for (const id of this.ids) {
       if (this.clockOf(id).dueUs > this.world.nowUs || this.isOver) continue;
       this.world.wake(id);
@@ -207,11 +163,28 @@ export class FreeRun extends HeldRun {
     }
   }
 
+  /** Delivers what outages have held back for a node, or for all. */
+  release(node?: string): void {
+    const due = this.#late.filter(({ message }) => message.dest === (node ?? message.dest));
+    this.#late = this.#late.filter(({ message }) => message.dest !== (node ?? message.dest));
+    if (due.length > 0 && !this.isOver) this.story?.released(due);
+    for (const flight of due) this.deliver(flight);
+  }
+
+  pass(us: number): void {
+    this.world.runUntil(this.world.nowUs + us);
+  }
+
+  protected hold(flights: readonly Flight[]): void {
+    for (const flight of flights)
+      (this.#task.isPrompt?.(flight.message, this.#setup) ? this.#prompt : this.waiting).push(flight);
+  }
+
   /** Leaves a timer of over a year running, so that doubling pauses stay finite. */
   #timeOut(node: string, times: number): void {
     const { world } = this;
     const hasTimer = () => this.clockOf(node).dueUs - world.nowUs <= 365 * dayUs && !this.isOver;
-    if (hasTimer()) this.#story?.timedOut(node, times);
+    if (hasTimer()) this.story?.timedOut(node, times);
     for (let time = 0; time < times; time += 1) {
       const { length } = world.log;
       for (let timers = 0; timers < silentTimersMax && world.log.length === length && hasTimer(); timers += 1) {
@@ -228,13 +201,13 @@ export class FreeRun extends HeldRun {
     // Ends it early if the nodes start ever more timers.
     const logMax = world.log.length + 1_000 + 12 * days;
     if (down !== undefined) this.#act("crash", down);
-    this.#story?.endured(outage);
+    this.story?.endured(outage);
     for (let ended = 0; !this.isOver; ended += 1) {
       // The bound lets timers end even while two nodes poll each other without a pause.
       for (let hops = 0; hops < 10 * this.ids.length && this.waiting.length > 0 && !this.isOver; hops += 1) {
         for (const flight of this.waiting.splice(0)) {
           if (!links.some((link) => link.includes(flight.by) && link.includes(flight.message.dest)))
-            this.#deliver(flight);
+            this.deliver(flight);
           else if (isLate) this.#late.push(flight);
           else flight.lost = "noise";
         }
@@ -242,24 +215,17 @@ export class FreeRun extends HeldRun {
       }
       if (ended === timeouts || world.nowUs >= endUs || world.log.length > logMax) break;
       const latenessUs = timeouts === undefined ? Math.min(dayUs, 8 * (world.nowUs - beganUs)) : 0;
-      world.runUntil(Math.min(Math.max(this.#nextTimerUs(), world.nowUs + latenessUs), endUs));
-      this.#endTimers();
+      world.runUntil(Math.min(Math.max(this.nextTimerUs, world.nowUs + latenessUs), endUs));
+      this.endTimers();
     }
     if (down !== undefined && !this.isOver) this.#act("start", down);
   }
 
-  #release(node?: string): void {
-    const due = this.#late.filter(({ message }) => message.dest === (node ?? message.dest));
-    this.#late = this.#late.filter(({ message }) => message.dest !== (node ?? message.dest));
-    if (due.length > 0 && !this.isOver) this.#story?.released(due);
-    for (const flight of due) this.#deliver(flight);
-  }
-
   #request(node: string, index: number): void {
-    const offer = this.#dead.has(node) ? undefined : this.#rules.requestsAt(node, this)[index];
+    const offer = this.#dead.has(node) ? undefined : this.rules.requestsAt(node, this)[index];
     if (offer === undefined) return;
-    this.#story?.requested(node, offer);
-    this.#deliver(this.call(offer.client ?? `c${this.calls.length + 1}`, node, offer.body).flight);
+    this.story?.requested(node, offer);
+    this.deliver(this.call(offer.client ?? `c${this.calls.length + 1}`, node, offer.body).flight);
   }
 
   #move(step: MessageStep): void {
@@ -273,8 +239,8 @@ export class FreeRun extends HeldRun {
     const isCopy = step.kind === "repeat";
     if (!isCopy) this.waiting.splice(this.waiting.indexOf(flight), 1);
     if (!isCopy && this.#task.faults.includes("repeat")) this.#arrived.push(flight);
-    if (!this.#dead.has(step.node)) this.#story?.received(flight.message, isCopy);
-    this.#deliver(isCopy ? this.world.depart(flight.message, flight.by) : flight);
+    if (!this.#dead.has(step.node)) this.story?.received(flight.message, isCopy);
+    this.deliver(isCopy ? this.world.depart(flight.message, flight.by) : flight);
   }
 
   #act(kind: "timer" | "restart" | "die" | "mute" | "crash" | "start", node: string): void {
@@ -283,7 +249,7 @@ export class FreeRun extends HeldRun {
       this.#lose(this.waiting.filter(({ by }) => by === node));
       return;
     }
-    this.#story?.acted(kind, node);
+    this.story?.acted(kind, node);
     if (kind === "die") this.#dead.add(node);
     if (kind === "timer") world.wake(node);
     else if (kind !== "start") this.crash(node);
@@ -294,27 +260,21 @@ export class FreeRun extends HeldRun {
   #lose(flights: readonly Flight[]): void {
     this.waiting = this.waiting.filter((flight) => !flights.includes(flight));
     for (const flight of flights) flight.lost = this.#dead.has(flight.by) ? "dying sender" : "noise";
-    this.#story?.lost(flights);
-  }
-
-  #deliver(flight: Flight): void {
-    if (this.isOver) return;
-    this.world.deliver(flight);
-    this.#finishTurns();
+    this.story?.lost(flights);
   }
 
   /** Completes the turn that has begun, and those of the prompt messages that it causes. */
   #finishTurns(): void {
     for (let passed = 0; ; passed += 1) {
       beat();
-      this.#turns += 1;
+      this.turns += 1;
       this.world.runUntilQuiet();
-      this.#story?.catchUp(this.calls, (id) => this.viewOf(id));
-      this.#problem ??= this.#rules.judge?.(this) ?? null;
+      this.story?.catchUp(this.calls, (id) => this.viewOf(id));
+      this.problem ??= this.rules.judge?.(this) ?? null;
       this.isStorm ||= passed === promptMax;
       const flight = this.#prompt.shift();
       if (flight === undefined || this.isOver) return;
-      this.#pass(durationUs.prompt);
+      this.pass(durationUs.prompt);
       this.world.deliver(flight);
     }
   }
@@ -326,13 +286,5 @@ export class FreeRun extends HeldRun {
 
   #mayLose(sender: string): boolean {
     return this.#task.faults.includes("lose") || this.#dead.has(sender);
-  }
-
-  #nextTimerUs(): number {
-    return Math.min(...this.ids.map((id) => this.clockOf(id).dueUs));
-  }
-
-  #pass(us: number): void {
-    this.world.runUntil(this.world.nowUs + us);
   }
 }

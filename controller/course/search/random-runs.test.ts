@@ -6,6 +6,7 @@ import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { type Grade, grade, trySeeds } from "../grade.ts";
 import { allChecks } from "../labs/checks.ts";
 import { traceOf, traceOfPlay } from "../scenes/tracing.ts";
+import { endInCalm } from "./calm.ts";
 import { FreeRun } from "./free-run.ts";
 import type { Fault, RunRules, Scenario } from "./scenario.ts";
 import { playAtRandom } from "./scheduler.ts";
@@ -27,7 +28,7 @@ function runsWith(faults: readonly Fault[]) {
   return Array.from({ length: 100 }, (_, seed) => {
     const run = new FreeRun(scenario, setup, rules, seed);
     playAtRandom(run, setup, createRandom(seed));
-    run.end(2_000);
+    endInCalm(run, 2_000);
     return run.world.log;
   });
 }
@@ -73,8 +74,8 @@ test("given a node that polls each millisecond, then the calm lasts until its ti
     judgeEnd: ({ log }) => (log.some(isDone) ? null : "It waits."),
   };
   const scenario: Scenario = { runs: { early: 0, late: 0 }, setups: [setup], faults: [], rulesOf: () => rules };
-  expect(new FreeRun(scenario, setup, rules, 1).end(10)).toBe("It waits.");
-  expect(new FreeRun(scenario, setup, rules, 1).end(10_000)).toBeNull();
+  expect(endInCalm(new FreeRun(scenario, setup, rules, 1), 10)).toBe("It waits.");
+  expect(endInCalm(new FreeRun(scenario, setup, rules, 1), 10_000)).toBeNull();
 });
 
 /** A phone whose timer matters, and a shop that forgets at a restart which orders it has counted. */

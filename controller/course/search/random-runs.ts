@@ -8,6 +8,7 @@ import { Stop } from "../scenes/caller.ts";
 import { failureOf, findingOf } from "../scenes/cases.ts";
 import { neededOf } from "../scenes/long-case.ts";
 import type { Learner } from "../script/learner.ts";
+import { endInCalm } from "./calm.ts";
 import { FreeRun, type Step } from "./free-run.ts";
 import { RunStory } from "./run-story.ts";
 import type { Fault, Scenario, Setup, Task } from "./scenario.ts";
@@ -75,7 +76,7 @@ export function runnerOf(task: Task, keepsProblem: boolean) {
 
   function replay(run: FreeRun, steps: readonly Step[], turns: number): Problem | null {
     run.takeAll(steps);
-    return run.end(turns * run.ids.length);
+    return endInCalm(run, turns * run.ids.length);
   }
 
   function show(learner: Learner, again: Again, found: string): Failure | null {

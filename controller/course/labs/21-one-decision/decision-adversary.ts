@@ -18,7 +18,11 @@ export type Faults = { readonly repeats: boolean; readonly restarts: boolean };
 export type Requests = { readonly prepare: string | undefined; readonly accept: string | undefined };
 
 /** A message between nodes. `mayReveal`: its sender had decided by the end of that step. */
-type Letter = Message & { readonly flight: Flight; readonly shape: string; readonly mayReveal: boolean };
+type Letter = Pick<Message, "src" | "dest"> & {
+  readonly flight: Flight;
+  readonly shape: string;
+  readonly mayReveal: boolean;
+};
 
 /**
  * Each move names a node, a method of `#moves`, and the nodes that it concerns. a, b and c are nodes. x and y are the
@@ -170,9 +174,13 @@ export class Adversary {
   #take(step: Step): readonly Letter[] {
     const latestUs = this.#letters.at(-1)?.flight.atUs ?? -1;
     this.#run.take(step);
-    const sent = this.#run.waiting
-      .filter(({ atUs }) => atUs > latestUs)
-      .map((flight) => ({ ...flight.message, flight, shape: shapeOf(flight), mayReveal: this.hasDecided(flight.by) }));
+    const { waiting } = this.#run;
+    const flights = waiting.slice(waiting.findLastIndex(({ atUs }) => atUs <= latestUs) + 1);
+    // Only one node acts in a step.
+    const mayReveal = flights[0] !== undefined && this.hasDecided(flights[0].by);
+    const sent = flights.map((flight) => {
+      return { src: flight.by, dest: flight.message.dest, flight, shape: shapeOf(flight), mayReveal };
+    });
     this.#letters.push(...sent);
     return sent;
   }
@@ -217,8 +225,8 @@ export class Adversary {
   /** Delivers a node's latest requests of this shape, and returns the answers. */
   #request(src: string, others: readonly string[], shape = ""): readonly Letter[] {
     const alike = this.#letters.filter((letter) => letter.src === src && letter.shape === shape);
-    const requests = others.flatMap((other) => alike.findLast(({ dest }) => dest === other) ?? []);
-    return this.#deliver(requests).filter(({ dest }) => dest === src);
+    const requests = others.map((other) => alike.findLast(({ dest }) => dest === other));
+    return this.#deliver(requests.filter((letter) => letter !== undefined)).filter(({ dest }) => dest === src);
   }
 
   #exchange(node: string, others: readonly string[], shape: string | undefined): readonly Letter[] {
@@ -233,23 +241,26 @@ export class Adversary {
   /** Delivers the messages within a group in a random order, until `node` decides. */
   #talk(node: string, others: readonly string[]): void {
     const group = [node, ...others];
+    const isOpen = (letter: Letter) => isOnItsWay(letter) && group.includes(letter.src) && group.includes(letter.dest);
     this.#wake(node);
     for (let steps = 0; steps < 10 * group.length && !this.hasDecided(node); steps += 1) {
-      const open = this.#letters
-        .filter(isOnItsWay)
-        .filter(({ src, dest }) => group.includes(src) && group.includes(dest));
+      const open = this.#letters.filter(isOpen);
       if (open.length > 0) this.#deliver([this.#random.pick(open)]);
       else this.#take({ kind: "timeouts", node: this.#random.pick(group), times: 1 });
     }
   }
 
+  /** Returns the messages that these cause. */
   #deliver(letters: readonly Letter[]): readonly Letter[] {
     const { repeats } = this.#faults;
-    const copies = letters.flatMap((letter) => Array.from({ length: repeats ? this.copies : 1 }, () => letter));
-    return copies.flatMap((letter) => {
-      const kind = isOnItsWay(letter) ? "deliver" : "repeat";
-      return kind === "repeat" && !repeats ? [] : this.#take(this.#run.stepFor(kind, letter.flight));
-    });
+    const { length } = this.#letters;
+    for (const letter of letters) {
+      for (let left = repeats ? this.copies : 1; left > 0; left -= 1) {
+        const kind = isOnItsWay(letter) ? "deliver" : "repeat";
+        if (kind === "deliver" || repeats) this.#take(this.#run.stepFor(kind, letter.flight));
+      }
+    }
+    return this.#letters.slice(length);
   }
 
   #isRequest({ shape }: Letter): boolean {
@@ -268,5 +279,7 @@ function shapeOf({ message: { body } }: Flight): string {
 
 function fieldsOf(value: unknown): string {
   if (typeof value !== "object" || value === null || Array.isArray(value)) return "";
-  return Object.entries(value).reduce((names, [name, each]) => `${names} ${name}${fieldsOf(each)}`, "");
+  let names = "";
+  for (const name in value) names += ` ${name}${fieldsOf(Reflect.get(value, name))}`;
+  return names;
 }
