@@ -260,7 +260,7 @@ export class Leader {
         isr.concat(elr, this.reassigner.closeTargets),
         requested,
       ))
-        offset = Math.min(offset, this.#followers.get(board)?.safeOffset ?? offset);
+        offset = Math.min(offset, this.#countedOffsetOf(board));
       if (offset > replica.highWatermark) {
         replica.highWatermark = offset;
         this.#host.onChanged(replica);
@@ -278,6 +278,16 @@ export class Leader {
   get #hasMinIsr(): boolean {
     const { settings, partition } = this.replica;
     return partition.isr.length >= minIsrOf(settings, partition);
+  }
+
+  /**
+   * How far a replica lets the high watermark move. A fetch with an epoch that the metadata lacks comes from a follower that has
+   * registered again. The controller may then have dropped it from ISR and ELR, so its copy is not one of the required ones.
+   */
+  #countedOffsetOf(board: BoardNumber): number {
+    const progress = this.#followers.get(board);
+    if (progress === undefined) return Infinity;
+    return progress.boardEpoch > (this.#host.board(board)?.epoch ?? 0) ? 0 : progress.safeOffset;
   }
 
   #lags({ caughtUpUs }: Progress, nowUs: number): boolean {

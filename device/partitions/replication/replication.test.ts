@@ -458,3 +458,21 @@ describe("recovery", () => {
     ]);
   });
 });
+
+test("given a leader with old metadata, then it does not count followers that have restarted and left the ISR", () => {
+  const cluster = Cluster.withTopic({ flushFirst: false });
+  cluster.cut("a", "controller");
+  for (const name of ["b", "c"] as const) {
+    cluster.stop(name);
+    cluster.start(name);
+  }
+  cluster.until(() => cluster.roles().isr === "a");
+  const write = cluster.write("a", "x");
+  expect(cluster.logs()).toEqual({ a: "x", b: "x", c: "x" });
+  // Only `a` could be elected, so one power cut would lose an acknowledged record.
+  expect(cluster.roles()).toEqual({ leader: "a", isr: "a", elr: "" });
+  expect(write.result).toBeNull();
+  cluster.heal();
+  cluster.until(() => cluster.consume("a") === "x");
+  expect(cluster.roles().isr).toMatch(/^a[bc]/);
+});

@@ -16,8 +16,8 @@ export class ReplicaChecks {
   requestedInEpoch = -1;
   readonly #board: string;
   readonly #log: Log;
-  /** What each follower has acknowledged to this leader. Empty after a change of role or epoch. */
-  readonly #acknowledged = new Map<number, number>();
+  /** What each follower has acknowledged to this leader, and in which epoch of its own. Empty after a change of role or epoch. */
+  readonly #acknowledged = new Map<number, { readonly offset: number; readonly boardEpoch: number }>();
 
   constructor(board: string, log: Log, checks: PartitionChecks) {
     this.#board = board;
@@ -43,16 +43,16 @@ export class ReplicaChecks {
   }
 
   /** This replica has handled a follower's fetch. */
-  fetched(follower: number, [, , leaderEpoch, endOffset, lastEpoch, safeOffset]: FetchPart): void {
+  fetched(follower: number, boardEpoch: number, [, , leaderEpoch, endOffset, lastEpoch, safeOffset]: FetchPart): void {
     if (this.state?.role !== "leader" || this.state.leaderEpoch !== leaderEpoch) return;
     const { tree } = this.checks;
     const last = tree.find(lastEpoch, endOffset);
     const isPrefix = last !== null && endOffset > this.state.startOffset && leadsTo(last, tree.lastOf(this.state));
-    this.#acknowledged.set(follower, isPrefix ? safeOffset : 0);
+    this.#acknowledged.set(follower, { offset: isPrefix ? safeOffset : 0, boardEpoch });
   }
 
-  /** Checks that no producer waits in vain. `partition` is this board's own view, at the end of a turn. */
-  settled(partition: Partition): void {
+  /** Checks that no producer waits in vain. `partition` and `epochOf` are this board's own view, at the end of a turn. */
+  settled(partition: Partition, epochOf: (board: number) => number): void {
     const { state } = this;
     const { report, settings } = this.checks;
     if (state?.role !== "leader" || this.requestedInEpoch === partition.partitionEpoch) return;
@@ -60,7 +60,9 @@ export class ReplicaChecks {
     let lowest = settings.flushFirst ? state.durableOffset : state.endOffset;
     // The replicas of a reassignment may count shortly before they enter the ISR.
     for (const number of partition.reassignment === undefined ? partition.isr : partition.replicas) {
-      if (number !== partition.leader) lowest = Math.min(lowest, this.#acknowledged.get(number) ?? 0);
+      const { offset = 0, boardEpoch = 0 } = this.#acknowledged.get(number) ?? {};
+      // A follower with a later epoch may have left the ISR.
+      if (number !== partition.leader) lowest = Math.min(lowest, boardEpoch > epochOf(number) ? 0 : offset);
     }
     if (state.highWatermark >= lowest) return;
     report(

@@ -95,7 +95,7 @@ export class WatchedPartitions extends BoardPartitions {
     const record = this.#watch.recordOf(from);
     record.fetchedWithEpoch = Math.max(record.fetchedWithEpoch, header.epoch);
     for (const part of header.parts)
-      this.#observe({ topic: part[0], partition: part[1] })?.fetched(sender.number, part);
+      this.#observe({ topic: part[0], partition: part[1] })?.fetched(sender.number, header.epoch, part);
   }
 
   override drain(nowUs: number): PartitionsEffects {
@@ -109,7 +109,7 @@ export class WatchedPartitions extends BoardPartitions {
       const replica = this.#observe(id, name);
       const partition = view?.topic(id.topic)?.partitions[id.partition];
       if (replica === undefined || partition === undefined) continue;
-      replica.settled(partition);
+      replica.settled(partition, (number) => view?.board(number)?.epoch ?? 0);
       this.#watch.settled(this.host.board, replica);
     }
     return this.#watch.isResting ? { ...effects, commands: [], heartbeat: null } : effects;
