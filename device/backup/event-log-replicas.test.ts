@@ -1,5 +1,6 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { prefixBytes } from "../partitions/log/frames.ts";
 import { startFile } from "../partitions/log/names.ts";
 import { encodeOwner, ownerFile } from "../storage/owner-file.ts";
 import { wait } from "../storage/task.ts";
@@ -53,6 +54,13 @@ test("a diverged replica supplies only the batches from before it diverged", () 
   expect(merge([replicaOf("111111111111"), full().flip(4).flip(5)])).toBe("11111-2222 50..60");
   expect(merge([replicaOf("1111"), replicaOf("112").flip(1)])).toBe("112");
   expect(merge([replicaOf("1111"), replicaOf("112").flip(2)], { names: ["out", "x"] })).toBe("11 20..");
+});
+
+test("where a damaged head hides the end of an epoch, an older replica supplies that batch only if it is committed", () => {
+  const newer = () => replicaOf("112").flip(1, prefixBytes);
+  expect(merge([newer(), replicaOf("1111")])).toBe("1-2 10..20");
+  expect(merge([newer(), replicaOf("1111").commit(20)])).toBe("112");
+  expect(merge([replicaOf("112").flip(1), replicaOf("1111")])).toBe("112");
 });
 
 test("where a missing segment hides the end of an epoch, an older replica supplies only committed batches", () => {

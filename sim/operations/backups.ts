@@ -31,15 +31,21 @@ export function takeBackup(operator: RackOperator): Saved {
   operator.story.push("takes a backup");
   const copies = rack.directories.map((directory) => rack.copy(directory));
   const acknowledged = { promised: [...ledger.promised], guaranteed: [...records.guaranteed] };
-  flipBits(operator, copies);
-  return readBackup(operator, choose(operator, inspect(operator, copies)), copies, acknowledged);
+  const withBadHeader = flipBits(operator, copies);
+  return readBackup(operator, choose(operator, inspect(operator, copies)), copies, acknowledged, withBadHeader);
 }
 
-/** Damages a few records, each on some or all of these stopped boards. */
-export function flipBits({ random, records }: RackOperator, directories: readonly RackDirectory[]): void {
+/** Damages a few records, each on some or all of these stopped boards. Returns those with a damaged header on some board. */
+export function flipBits(
+  { random, records }: RackOperator,
+  directories: readonly RackDirectory[],
+): ReadonlySet<GuaranteedRecord> {
+  const withBadHeader = new Set<GuaranteedRecord>();
   for (const record of shuffled(records.guaranteed, random).slice(0, random.between(0, 5))) {
-    for (const directory of directories) if (random.chance(1, 2)) damageRecord(directory, record, random);
+    for (const directory of directories)
+      if (random.chance(1, 2) && damageRecord(directory, record, random)) withBadHeader.add(record);
   }
+  return withBadHeader;
 }
 
 /** Reads the data directories of stopped boards. */
@@ -54,12 +60,17 @@ export function choose(operator: RackOperator, directories: readonly InspectedDi
   return operator.fail({ invariant: "a recovery finds its survivor", detail: `the choice is "${choice.kind}"` });
 }
 
-/** Reads a backup. Only the records that its plan names may be missing, and only if they are not intact on `sources`. */
+/**
+ * Reads a backup. Only the records that its plan names may be missing, and only if they are not intact on `sources`.
+ *
+ * @param withBadHeader The records whose header is damaged on some board.
+ */
 export function readBackup(
   operator: RackOperator,
   { best, directories }: Chosen,
   sources: readonly RackDirectory[],
   { promised, guaranteed }: Acknowledged,
+  withBadHeader: ReadonlySet<GuaranteedRecord>,
 ): Saved {
   const backup = operator.rack.complete(
     backupOfDirectories(best, directories, emptyMachines(operator), operator.laws.restoreRules),
@@ -72,13 +83,34 @@ export function readBackup(
     );
   const kept = operator.rack.complete(valuesInBackup(backup));
   const givenUp = guaranteed.filter((record) => isNamed(record) && !kept.has(record.value));
-  const intact = valuesOn(sources);
-  const dropped = givenUp.find(({ value }) => intact.has(value));
+  const replicas = sources.map((source) => valuesOn([source]));
+  const dropped = givenUp.find(
+    (record) =>
+      replicas.some((values) => values.has(record.value)) &&
+      !(withBadHeader.has(record) && mayHaveDiverged(record, guaranteed, replicas)),
+  );
   if (dropped !== undefined) {
     const detail = `its plan gives up offset ${dropped.offset} of ${dropped.partition}`;
     operator.fail({ invariant: "a restore keeps every intact record", detail });
   }
   return { backup, promised, guaranteed: guaranteed.filter((record) => !givenUp.includes(record)) };
+}
+
+/**
+ * Whether a record is intact only on replicas that are behind, and share no later record with one that is ahead. Only its epoch
+ * could then show that it belongs to the partition, and a damaged header hides that. A restore must not guess.
+ */
+function mayHaveDiverged(
+  { partition, offset, value }: GuaranteedRecord,
+  guaranteed: readonly GuaranteedRecord[],
+  replicas: readonly ReadonlySet<string>[],
+): boolean {
+  const later = guaranteed.filter((each) => each.partition === partition && each.offset > offset);
+  const holders = replicas.filter((values) => values.has(value));
+  return replicas.some((values) => {
+    const own = later.filter((each) => values.has(each.value));
+    return own.length > 0 && !own.some((each) => holders.some((holder) => holder.has(each.value)));
+  });
 }
 
 /** The folders of a stopped board. */

@@ -48,17 +48,22 @@ export function* valuesInBackup(backup: Backup): Task<ReadonlySet<string>> {
   return values;
 }
 
-/** Flips a bit in a record's value, if the disk has it. In half of the calls, flips another in the headers before it. */
-export function damageRecord({ board }: RackDirectory, { value }: LoggedRecord, random: Random): void {
+/** Flips a bit in a record's value, if the disk has it. In half of the calls, flips another in the headers before it, and returns true. */
+export function damageRecord({ board }: RackDirectory, { value }: LoggedRecord, random: Random): boolean {
+  let isHeaderDamaged = false;
   const folder = board.disk.folder(recordsFolder);
   const headerBytes = prefixBytes + asciiOf(batchOf(value)).indexOf(value);
   for (const [file, bytes] of folder.content()) {
     const position = asciiOf(bytes).indexOf(value);
     if (position === -1) continue;
     flipBit(bytes, position, random.between(0, 8));
-    if (random.chance(1, 2)) flipBit(bytes, random.between(position - headerBytes, position), random.between(0, 8));
+    if (random.chance(1, 2)) {
+      flipBit(bytes, random.between(position - headerBytes, position), random.between(0, 8));
+      isHeaderDamaged = true;
+    }
     folder.overwrite(file, bytes);
   }
+  return isHeaderDamaged;
 }
 
 function valuesIn(bytes: Uint8Array): readonly string[] {

@@ -40,9 +40,9 @@ export function recover(operator: RackOperator): void {
   if (verdict.refusal !== null)
     operator.fail({ invariant: "a recovery finds its survivor", detail: `it refuses with "${verdict.refusal.kind}"` });
   rack.takeOutAll();
-  flipBits(operator, sources);
+  const withBadHeader = flipBits(operator, sources);
   const intact = survivors.filter((directory) => sources.includes(directory));
-  const saved = readBackup(operator, verdict, intact, { promised, guaranteed: records.guaranteed });
+  const saved = readBackup(operator, verdict, intact, { promised, guaranteed: records.guaranteed }, withBadHeader);
   restore(operator, saved);
   operator.drawer.push(...survivors);
 }
