@@ -6,9 +6,10 @@ import type { VerdictName } from "../check.ts";
 import { timeCalls } from "../own-model/calls.ts";
 import { checkModel } from "../own-model/check-model.ts";
 import { GuardedModel } from "../own-model/guarded-model.ts";
-import type { Model } from "../own-model/model.ts";
+import type { Model, Call as ModelCall } from "../own-model/model.ts";
 import type { Call } from "./calls.ts";
 import { modelCallOf } from "./model-calls.ts";
+import { withOneIntegerType } from "./plain-numbers.ts";
 
 /** The run waits for these checks, so they get little work. It is counted, so that a seed repeats its run on any machine. */
 const steps = { base: 200_000, perCall: 200 } as const;
@@ -18,6 +19,7 @@ const steps = { base: 200_000, perCall: 200 } as const;
  *
  * @param settled The calls that stay in the history.
  * @param scope Only the parts of these requests are checked; with `null`, all parts.
+ * @param isLast Whether no answer can follow. A part that is too hard for this check is then left to that of the verdict.
  * @returns `null` if the settled calls alone are not linearizable, so that no later answer can help
  * @throws ModelError
  */
@@ -26,12 +28,14 @@ export function findDoubts(
   settled: readonly Call[],
   open: readonly Call[],
   scope: readonly Body[] | null,
+  isLast: boolean,
 ): readonly (readonly number[])[] | null {
-  const calls = [...open, ...settled];
+  const all = [...open, ...settled];
+  const calls = withOneIntegerType(all.map(modelCallOf));
   if (scope === null && verdictOn(model, calls) === "valid") return [];
   const parts = partsOf(
     model,
-    calls.map(({ request }) => request),
+    all.map(({ request }) => request),
   );
   const wanted = scope && new Set(partsOf(model, scope));
   const doubts: (readonly number[])[] = [];
@@ -44,7 +48,7 @@ export function findDoubts(
       );
     const ofOpen = positions.filter((position) => position < open.length);
     const verdict = verdictAt(positions);
-    if (verdict === "valid") continue;
+    if (verdict === "valid" || (verdict === "unknown" && isLast)) continue;
     if (verdict === "invalid" && verdictAt(positions.slice(ofOpen.length)) === "invalid") return null;
     if (ofOpen.length > 0) doubts.push(ofOpen);
   }
@@ -65,7 +69,7 @@ function partsOf(model: Model<unknown, Body>, requests: readonly Body[]): readon
   return timed.map((call) => guarded.partOf(call));
 }
 
-function verdictOn(model: Model<unknown, Body>, calls: readonly Call[]): VerdictName {
+function verdictOn(model: Model<unknown, Body>, calls: readonly ModelCall<Body>[]): VerdictName {
   const limits = { configurationsMax: steps.base + steps.perCall * calls.length };
-  return checkModel(model, calls.map(modelCallOf), { limits, nowMs: () => 0 }).verdict;
+  return checkModel(model, calls, { limits, nowMs: () => 0 }).verdict;
 }

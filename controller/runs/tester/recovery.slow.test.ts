@@ -134,6 +134,23 @@ describe("each kind of request must work again", () => {
     expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringMatching(/^"look" has not worked again/)]);
   });
 
+  test("also if only the check of the verdict can decide about the final reads", async () => {
+    const hard = `const guesses = Array.from({ length: 6_000 }, (_, state) => ({ state }));
+      export default {
+        initial: null,
+        step: (state, { type }) => (type === "get" ? { state, output: state } : state === null ? guesses : { state }),
+      };
+      export const generate = () => ({ type: "put" });
+      export const finalReads = () => [{ type: "get" }];
+      export const recoveryMs = 12_000;`;
+    const program = `export default ({ nowMs }) => ({
+      put: () => (nowMs > 0 ? { type: "error", code: 11 } : {}),
+      get: () => ({ value: 3_000 }),
+    });`;
+    const { promises, recovery } = await tryService(hard, program, crash("n0", "3400ms"), 1);
+    expect([promises[0].verdict, recovery?.verdict]).toEqual(["valid", "invalid"]);
+  });
+
   test("a refusal that the data may explain gives no verdict", async () => {
     const { verdict, recovery } = await tryService(
       model(),

@@ -58,7 +58,7 @@ export class Agreement {
 
   begin(reads: readonly Body[]): void {
     const isLast = this.#wait.isOver;
-    this.#read(reads, () => this.#judge(null, (doubts) => this.#goOn(doubts, isLast)));
+    this.#read(reads, () => this.#judge(null, isLast, (doubts) => this.#goOn(doubts, isLast)));
   }
 
   /** @param isLast Whether all doubted reads were sent after the limit. */
@@ -73,12 +73,12 @@ export class Agreement {
     const [first = [], ...others] = doubts;
     const readAll = (reads: readonly Body[]): void => {
       const isLast = this.#wait.isOver;
-      this.#read(reads, () => this.#judge(reads, (left) => this.#goOn(left, isLast)));
+      this.#read(reads, () => this.#judge(reads, isLast, (left) => this.#goOn(left, isLast)));
     };
     if (this.#wait.isOver || others.length === 0) readAll(doubts.flat());
     else {
       this.#read(first, () =>
-        this.#judge(first, (left) => (left.length === 0 ? readAll(others.flat()) : this.#goOn(doubts, false))),
+        this.#judge(first, false, (left) => (left.length === 0 ? readAll(others.flat()) : this.#goOn(doubts, false))),
       );
     }
   }
@@ -111,10 +111,10 @@ export class Agreement {
   }
 
   /** @param reads Only their parts of the model are judged; with `null`, all parts. */
-  #judge(reads: readonly Body[] | null, then: (doubts: readonly (readonly Body[])[]) => void): void {
+  #judge(reads: readonly Body[] | null, isLast: boolean, then: (doubts: readonly (readonly Body[])[]) => void): void {
     const { history, findDoubts } = this.#parts;
     const open = this.#replaceable();
-    const doubts = findDoubts([...history, ...this.#firm], open, reads);
+    const doubts = findDoubts([...history, ...this.#firm], open, reads, isLast);
     const readsAt = (positions: readonly number[]) => [...new Set(positions.flatMap((at) => open[at]?.request ?? []))];
     // The other answers may only be early, and would distract from the wrong one.
     if (doubts === null) this.#onEnd({ calls: this.#firm, end: "wrong" });

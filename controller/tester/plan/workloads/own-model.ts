@@ -174,8 +174,8 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
       laterReads = changes === null ? all : run("check", () => readsAbout(model, changes, all));
       return laterReads;
     },
-    findDoubts: (settled, open, scope) => {
-      const found = run("check", () => findDoubts(model, settled, open, scope));
+    findDoubts: (settled, open, scope, isLast) => {
+      const found = run("check", () => findDoubts(model, settled, open, scope, isLast));
       doubts.push(found);
       return found;
     },

@@ -129,8 +129,8 @@ export type EndDecisions = {
   nextProbe(client: number, isWanted: (request: Body) => boolean): Body;
   /** The final reads that can show the effects of these requests; with `null`, all final reads. */
   readAgain(changes: readonly Body[] | null): readonly Body[];
-  /** See the function of this name in the checker. */
-  findDoubts(settled: readonly Call[], open: readonly Call[], scope: readonly Body[] | null): Doubts;
+  /** See `check/workloads/doubted-reads.ts`. */
+  findDoubts(settled: readonly Call[], open: readonly Call[], scope: readonly Body[] | null, isLast: boolean): Doubts;
 };
 
 /** For each part of a model whose final reads must be repeated, the positions of their calls. `null` if that cannot help. */
