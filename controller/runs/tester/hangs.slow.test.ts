@@ -93,6 +93,15 @@ describe("a correct program is valid", () => {
   });
 });
 
+test("the search for a hang does not blame a fault for a stock that runs out anyway", async () => {
+  const numbered = model.replace("(random) => ({", "(random, { index }) => ({ index,");
+  const work = 'if (body.index > 90) return { type: "error", code: 11 }; node.after(bootMs > 0 ? 900 : 1, reply)';
+  const options = "--nemesis crash --nemesis-interval 1 --concurrency 8 --runs 1";
+  const { verdict, promises } = await runs.test(numbered, program(work), options);
+  const recovery = promises.find(({ name }) => name === "recovery");
+  expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringContaining("also fail without a fault")]);
+});
+
 test("the stored history has the requests to a dead node as failed", async () => {
   const { figures } = await runs.test(model, program("reply()"), "--nemesis crash --runs 1");
   expect(figures.fail).toBeGreaterThan(0);

@@ -56,7 +56,7 @@ export function warmUpUsOf({ calls, beganAtUs }: RecordedRun): number {
 
 /**
  * The result in which an outage proves nothing if the same load causes it without any fault, as when a stock has run out.
- * That run is a little longer, since the probes have added to the load.
+ * That run is a little longer, since the probes have added to the load. If it is cut short, no outage is proven.
  */
 export async function withCheckedOutages(
   result: RecordedRun,
@@ -65,13 +65,14 @@ export async function withCheckedOutages(
 ): Promise<RecordedRun> {
   const { recovery } = result;
   if (recovery?.ofModel === undefined || recovery.ofModel.outages.length === 0 || settings.isRealTime) return result;
-  const { calls } = await run({ ...withoutFaults(settings), durationUs: Math.round(1.25 * settings.durationUs) });
-  const [kinds, { nodes }] = [byKind(calls), recovery.ofModel];
+  const calm = await run({ ...withoutFaults(settings), durationUs: Math.round(1.25 * settings.durationUs) });
+  const isCutShort = calm.interrupted || calm.benchFailure !== undefined;
+  const [kinds, { nodes }] = [byKind(calm.calls), recovery.ofModel];
   const outages = recovery.ofModel.outages.map((outage) => {
     const atNodes = [...groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];
     const isUsual =
       atNodes.some(hasStoppedServing) && nodes.length - atNodes.filter(endsInFailures).length < outage.nodes;
-    return isUsual ? { ...outage, steadyNodes: 0 } : outage;
+    return isUsual || isCutShort ? { ...outage, steadyNodes: 0 } : outage;
   });
   return { ...result, recovery: { ...recovery, ofModel: { ...recovery.ofModel, outages } } };
 }

@@ -35,8 +35,10 @@ export async function runSeed(
 ): Promise<SeedRun> {
   const { runOne, tools, demands } = parts;
   restoreLogs(tools.logFolder, []);
-  const recorded = withUndeliveredFailed(await runOne(settings, tools));
-  const result = await withCheckedOutages(recorded, settings, (calm) => runAside(calm, parts));
+  // A variant in the search for a hang can decide the verdict too, so its outages need the same check.
+  const runChecked: ExecuteRun = async (each, given) =>
+    withCheckedOutages(await runOne(each, given), each, (calm) => runAside(calm, parts));
+  const result = withUndeliveredFailed(await runChecked(settings, tools));
   const judged = judgeRun(result, demands);
   // With threads, each run may differ or not, and none is wrong for that.
   const isChecked = result.hasThreads === true ? isLast || judged.verdict !== "valid" : isFirst;
@@ -44,7 +46,7 @@ export async function runSeed(
   const again = isRepeated ? withUndeliveredFailed(await runAside(settings, parts, tools.watcher.onProgress)) : null;
   const run = { result, judged, seed: settings.seed, ...comparison(result, again) };
   if (judged.verdict === "invalid" || !mayVary(run, parts)) return run;
-  return withVariant(run, await confirmHang(run, { settings, tools, runOne }));
+  return withVariant(run, await confirmHang(run, { settings, tools, runOne: runChecked }));
 }
 
 /** The smallest variant of a failing run that fails too. Any other run stays as it is. */
