@@ -19,11 +19,14 @@ const subcommands: ReadonlyMap<string, readonly string[]> = new Map(
 /** The modules that are part of Redis 8. */
 const ofModule = /^(?:bf|cf|cms|ft|json|tdigest|topk|ts)\.[a-z_]{1,20}$/;
 
+/** Longer than any of these names. `optionAt` would cut `GEORADIUSBYMEMBER` short. */
+const nameLengthMax = 32;
+
 const luaFunction = /\b(?:cjson\.new|redis\.acl_check_cmd)\b/;
 
 /** The lack as part of a sentence. `null` if the cache has all that the request needs, or Redis would refuse it too. */
 export function lackOf(request: Request): string | null {
-  const name = optionAt(request, 0);
+  const name = request[0]?.slice(0, nameLengthMax).toLowerCase() ?? "";
   const feature = lackedFeatures.get(name);
   const command = (...words: readonly string[]): string => `the Redis command ${words.join(" ").toUpperCase()}`;
   if (feature !== undefined) return feature === "such command" ? command(name) : `${command(name)} (${feature})`;
@@ -32,8 +35,8 @@ export function lackOf(request: Request): string | null {
   switch (name) {
     case "set":
     case "delex": {
-      const at = name === "set" ? 3 : 2;
-      return /^ifd(?:eq|ne)$/.test(optionAt(request, at)) ? command(name, optionAt(request, at)) : null;
+      const condition = conditionOf(request, name === "set" ? 3 : 2);
+      return condition === "ifdeq" || condition === "ifdne" ? command(name, condition) : null;
     }
     case "subscribe":
     case "psubscribe":
@@ -49,4 +52,12 @@ export function lackOf(request: Request): string | null {
     default:
       return null;
   }
+}
+
+/** The first option that begins with `IF`. The options of `SET` may come in any order. */
+function conditionOf(request: Request, first: number): string | null {
+  for (let at = first; optionAt(request, at) !== ""; at += 1) {
+    if (optionAt(request, at).startsWith("if")) return optionAt(request, at);
+  }
+  return null;
 }

@@ -17,6 +17,7 @@ export class TestBoard implements Backend {
   /** The backend's calls, such as `watch a`. */
   readonly calls: string[] = [];
   readonly warnings: string[] = [];
+  readonly lacks: string[] = [];
   /** Each settles one held reply. */
   readonly held: (() => void)[] = [];
   /** Which commands get a `Pending`, and whether it blocks. */
@@ -38,6 +39,7 @@ export class TestBoard implements Backend {
       isCongested: (id, furtherBytes) => (this.#clients[id]?.unreadBytes ?? 0) + furtherBytes > 65_536,
       hasTime: () => this.hasTime(),
       warn: (message) => this.warnings.push(message),
+      onLack: (lack) => this.lacks.push(lack),
     });
   }
 

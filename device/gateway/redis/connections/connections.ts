@@ -185,7 +185,7 @@ export class Connections {
       const request = connection.requests?.next() ?? null;
       if (request === null) continue;
       if ("kind" in request) {
-        if (request.reply?.text.endsWith("invalid bulk length")) this.#server.onLack?.("a Redis value above 8 MiB");
+        if (request.isTooLarge) this.#server.onLack?.("a Redis value above 8 MiB or a request above 16 MiB");
         this.#refuse(connection, "malformed", request.reply);
       } else dispatch(connection, request, this.#server);
     }

@@ -8,7 +8,12 @@ import { type ErrorReply, error } from "./reply.ts";
 export type Request = readonly string[];
 
 /** Input after which the connection must be closed. `reply` is sent first; an HTTP request gets none. */
-export type Malformed = { readonly kind: "malformed"; readonly reply: ErrorReply | null };
+export type Malformed = {
+  readonly kind: "malformed";
+  readonly reply: ErrorReply | null;
+  /** Set if its only fault is a size above the limits here, which are lower than those of Redis. */
+  readonly isTooLarge?: true;
+};
 
 /** The maximum size of an argument, and of a stored value. */
 export const valueBytesMax = 8 * 1_024 * 1_024;
@@ -73,7 +78,7 @@ export class RequestParser {
         if (!line.endsWith("\n")) return this.#refuse("too big mbulk count string");
         count = numberIn(line);
       }
-      if (!(count * argumentBytes <= requestBytesMax)) return this.#refuse("invalid multibulk length");
+      if (!(count * argumentBytes <= requestBytesMax)) return this.#refuse("invalid multibulk length", count > 0);
       this.#missing = Math.max(count, 0);
       this.#declaredBytes = this.#missing * argumentBytes;
     }
@@ -110,7 +115,7 @@ export class RequestParser {
       length = numberIn(line);
     }
     const fits = length >= 0 && length <= valueBytesMax && this.#declaredBytes + length <= requestBytesMax;
-    if (!fits) return this.#refuse("invalid bulk length");
+    if (!fits) return this.#refuse("invalid bulk length", length >= 0);
     this.#declaredBytes += length;
     this.#length = length;
     return null;
@@ -123,9 +128,10 @@ export class RequestParser {
     return splitInline(line.replace(/\r?\n$/, "")) ?? this.#refuse("unbalanced quotes in request");
   }
 
-  #refuse(problem: string | null): Malformed {
+  #refuse(problem: string | null, isTooLarge = false): Malformed {
     this.#arguments = [];
-    this.#malformed = { kind: "malformed", reply: problem === null ? null : error(`ERR Protocol error: ${problem}`) };
+    const reply = problem === null ? null : error(`ERR Protocol error: ${problem}`);
+    this.#malformed = { kind: "malformed", reply, ...(isTooLarge && { isTooLarge }) };
     return this.#malformed;
   }
 }
