@@ -29,15 +29,18 @@ const programs = {
       const answer = { type: body.type + "_ok", in_reply_to: body.msg_id, echo: body.echo };
       console.log(JSON.stringify({ src: dest, dest: src, body: answer }));
     });`,
+  function: "export default async () => ({ echo: async ({ echo }) => ({ echo }) });",
 };
 
 async function testWith(change: string | null, kind: keyof typeof programs = "server") {
   write("model.mjs", model);
-  write("program.cjs", programs[kind]);
+  const file = kind === "function" ? "program.mjs" : "program.cjs";
+  write(file, programs[kind]);
   write("imitation.cjs", change === null ? "" : imitation(change));
   vi.stubEnv("NODE_OPTIONS", `--require ${JSON.stringify(join(folder, "imitation.cjs"))}`);
   const workload = kind === "server" ? "--model model.mjs" : "-w echo";
-  const { out } = await run(`test --json ${workload} --node-count 2 --time-limit 1 -- node program.cjs`);
+  const program = kind === "function" ? file : `-- node ${file}`;
+  const { out } = await run(`test --json ${workload} --node-count 2 --time-limit 1 ${program}`);
   return JSON.parse(out);
 }
 
@@ -78,7 +81,7 @@ test.each([
   expect(JSON.stringify(result)).toContain(`runs in Node.js 99.0.0, in which Adrift cannot follow ${missed}.`);
 });
 
-test("the same holds for a program that reads messages", async () => {
-  expect(await testWith("", "node")).toMatchObject({ verdict: "valid", time: "virtual" });
-  expect(await testWith(nativeFlush, "node")).toMatchObject({ verdict: "valid", time: "real" });
+test.each(["node", "function"] as const)("the same holds for a %s that reads messages", async (kind) => {
+  expect(await testWith("", kind)).toMatchObject({ verdict: "valid", time: "virtual" });
+  expect(await testWith(nativeFlush, kind)).toMatchObject({ verdict: "valid", time: "real" });
 });

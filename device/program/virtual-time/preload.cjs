@@ -77,7 +77,7 @@ function readsFromBench() {
 
 function install() {
   require("./module-cache.cjs").useModuleCache();
-  const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle() : null;
+  const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle(__filename) : null;
   if (obstacle !== null) return require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
   // Timers come first, because `node:net` keeps those that it finds when it is loaded.
   require("./timers.cjs").replaceTimers();

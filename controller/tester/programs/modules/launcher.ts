@@ -1,7 +1,9 @@
 /** Builds the files with which a plain `node` serves a file's function, on this machine or on a board. */
 
-import { fileURLToPath } from "node:url";
+import { join } from "node:path";
+import type { PluginBuild } from "esbuild";
 import { bundle, ownModule } from "../../../base/child/bundle.ts";
+import { preload } from "../command.ts";
 import type { Project } from "./compile-project.ts";
 import { hooksFile, projectFile } from "./compiled.ts";
 import { compiledOf } from "./hook-data.ts";
@@ -29,7 +31,13 @@ export function bundleHookThread(): Promise<string> {
 
 /** The preload for virtual time as one file, which Node loads faster than its parts. */
 export function bundlePreload(): Promise<string> {
-  const path = fileURLToPath(new URL("../../../../device/program/virtual-time/preload.cjs", import.meta.url));
+  // The check of an untested Node starts a file beside its own, so it must stay in its folder.
+  const setup = ({ onResolve }: PluginBuild): void =>
+    onResolve({ filter: /^\.\/untested\// }, ({ resolveDir, path }) => ({
+      path: join(resolveDir, path),
+      external: true,
+    }));
+  const plugins = [{ name: "untested", setup }];
   // `inVirtualTime` never gives a launcher the former time.
-  return bundle({ entryPoints: [path], external: ["./former.cjs"], format: "cjs", banner: {} });
+  return bundle({ entryPoints: [preload], external: ["./former.cjs"], plugins, format: "cjs", banner: {} });
 }

@@ -18,10 +18,13 @@ const limitMs = 10_000;
 /** More than the trials need. Each report of a file operation takes one too. */
 const turnsMax = 1_000;
 
-/** @returns {string | null} Why this Node needs real time, as part of a sentence; `null` if it is tested, or passes the check. */
-function findObstacle() {
+/**
+ * @param {string} preload The file that this process has loaded, which may be a bundle.
+ * @returns {string | null} Why this Node needs real time, as part of a sentence; `null` if it is tested, or passes the check.
+ */
+function findObstacle(preload) {
   if (testedMajors.includes(Number.parseInt(process.versions.node, 10))) return null;
-  const lines = runTrials();
+  const lines = linesByTrial(outputOfTrials(preload));
   const failed = Object.entries(trials).find(([name, { expected }]) => {
     const seen = lines.get(name)?.map(({ type, call }) => `${type} ${call}`) ?? [];
     return !expected.every((each) => seen.includes(each));
@@ -33,12 +36,15 @@ function findObstacle() {
   );
 }
 
-/** @returns {Map<string, (UncheckedLine & { call?: unknown })[]>} For each trial that has ended, what the bench would have received. */
-function runTrials() {
+/**
+ * @param {string} output
+ * @returns {Map<string, (UncheckedLine & { call?: unknown })[]>} For each trial that has ended, what the bench would have received.
+ */
+function linesByTrial(output) {
   const byTrial = new Map();
   /** @type {UncheckedLine[]} */
   const lines = [];
-  for (const [text] of outputOfTrials().matchAll(/\{.*\}$/gm)) {
+  for (const [text] of output.matchAll(/\{.*\}$/gm)) {
     const { body, trial } = JSON.parse(text);
     if (trial === undefined) lines.push(body);
     else byTrial.set(trial, lines.splice(0));
@@ -46,14 +52,18 @@ function runTrials() {
   return byTrial;
 }
 
-/** Starts this Node with the preload and the user's options, and stands in for the bench. Empty if that is impossible. */
-function outputOfTrials() {
+/**
+ * Starts this Node with the preload and the user's options, and stands in for the bench. Empty if that is impossible.
+ *
+ * @param {string} preload
+ */
+function outputOfTrials(preload) {
   try {
     const folder = realpathSync.native(mkdtempSync(join(tmpdir(), "adrift-check-")));
     const inherited = Object.entries(process.env).filter(([name]) => !name.startsWith("ADRIFT_"));
     const network = { ADRIFT_NETWORK: "server", ADRIFT_NODE: "n0", ADRIFT_NODES: "n0" };
     const env = { ...Object.fromEntries(inherited), ...network, ADRIFT_DATA: folder, ADRIFT_WATCHED_DATA: folder };
-    const args = ["--require", join(__dirname, "../preload.cjs"), join(__dirname, "main.cjs")];
+    const args = ["--require", preload, join(__dirname, "main.cjs")];
     // This loads `node:net`, which a tested Node must not do before the timers are replaced.
     const { spawnSync } = require("node:child_process");
     const { stdout } = spawnSync(process.execPath, args, { env, input: turns(), encoding: "utf8", timeout: limitMs });
