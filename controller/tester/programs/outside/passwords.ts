@@ -1,6 +1,7 @@
 /** Keeps the passwords of addresses out of messages. */
 
-const inUrl = /(:\/\/[^\s:@/]*:)(?!\$)[^\s@]+(?=@)/g;
+/** As in a URL parser, the last `@` before the path ends the password. */
+const inUrl = /(:\/\/[^\s:@/]*:)(?!\$)[^\s@]+(?:@[^\s@/]*)*(?=@)/g;
 const asSetting = /(password\s*=\s*)(?!["']?\$)(?:'[^']*'|"[^"]*"|[^\s&;'"]+)/gi;
 
 /** Replaces the password in each URL, and after each `password=`. One that a shell would take from a variable stays. */
