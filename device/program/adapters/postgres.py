@@ -13,7 +13,8 @@ try:
     import psycopg2
     import psycopg2.errors
 
-    programs = os.path.dirname(max(glob.glob("/usr/lib/postgresql/*/bin/postgres")))
+    servers = glob.glob("/usr/lib/postgresql/*/bin/postgres")
+    programs = os.path.dirname(max(servers, key=lambda path: float(path.split("/")[4])))
 except (ImportError, ValueError):
     sys.exit("PostgreSQL or its client is missing. Install them with: apt install postgresql python3-psycopg2")
 
