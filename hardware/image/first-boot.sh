@@ -130,6 +130,7 @@ check_system() {
     [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $new_system" ;;
   esac
   problem=$(storage_problem "$root/var/lib/adrift")
+  problem=${problem:-$(link_problem "$root/var/lib/adrift")}
   if [ -n "$problem" ]; then fail "$problem"; fi
   if [ "$(run findmnt -no FSTYPE "$root/" || true)" = overlay ]; then
     fail "The data directory is on a disk, but the root file system is an overlay, which would lose the installation at a reboot. $overlay_off You may switch it on again afterwards."

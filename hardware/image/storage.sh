@@ -30,6 +30,22 @@ storage_risk() {
   fi
 }
 
+# Prints why the installer may not follow the link $1. It gives all files there to the board, and deletes them for a new cluster.
+link_problem() {
+  [ -L "$1" ] || return 0
+  for entry in "$1"/*; do
+    [ -e "$entry" ] || continue
+    case ${entry##*/} in
+      log | kafka | flight | boot | lock | set-aside | staged-* | incoming-* | first-log | lost+found | *~) ;;
+      *)
+        printf '%s\n' "$1 is a link to $(readlink -m "$1"), which also has files that are not a board's." \
+          "Move those away, or link to a folder of its own."
+        return
+        ;;
+    esac
+  done
+}
+
 folder_problem() {
   path=$(readlink -m "$1")
   point=$(missing_mount "$path")

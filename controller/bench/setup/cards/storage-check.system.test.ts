@@ -17,7 +17,7 @@ const ssd = `${ssdEntry}; mount ../ssd.img mnt/ssd; mkdir mnt/ssd/adrift`;
 const link = "ln -s ../../mnt/ssd/adrift $data";
 const flashed = "mkdir $data; entry /var/lib/adrift /var/lib/adrift none bind; mount --bind $data $data";
 
-function check(name: "storage_problem" | "storage_risk", setup: string): string {
+function check(name: "storage_problem" | "storage_risk" | "link_problem", setup: string): string {
   const script = [system, setup, readStorageCheck(), `${name} "$data"`].join("\n");
   return execFileSync("unshare", ["--mount", "sh", "-euc", script], { cwd: temporaryFolder(), encoding: "utf8" });
 }
@@ -52,6 +52,14 @@ describe.skipIf(lacks("root", "unshare", "mkfs.ext4", "/dev/loop-control"))(
       ],
     ])("rejects: %s", (setup, words) => {
       expect(check("storage_problem", setup)).toContain(words);
+    });
+
+    test("rejects a link to a folder with other files, which the installer would take over or delete", () => {
+      const used = "mkdir $data/log $data/kafka $data/staged-7; touch $data/boot $data/boot~";
+      expect(check("link_problem", `${ssd}; ${link}`)).toBe("");
+      expect(check("link_problem", `${ssd}; ${link}; ${used}`)).toBe("");
+      expect(check("link_problem", `${ssd}; ${link}; ${used}; mkdir $data/photos`)).toContain("not a board's");
+      expect(check("link_problem", `${flashed}; touch $data/notes`)).toBe("");
     });
 
     test("warns of an SSD that was mounted by hand, but not of one in fstab", () => {
