@@ -36,6 +36,7 @@ test.each<[string, BootState["files"], string]>([
   ["user-data with a full name", { cachedUserData: userData("hostname: one\nfqdn: one.home.arpa") }, "alpha"],
   ["cloud-init=disabled", { kernel: ["rootwait cloud-init=disabled\n"] }, "alpha"],
   ["user-data that is not YAML", { userData: userData("hostname: [") }, "one"],
+  ["user-data with an unknown alias", { userData: userData("password: *secret") }, "one"],
 ])("given %s, then the name after a boot is known", (_, changes, name) => {
   expect(nameAfterBoot(renamed(changes))).toBe(name);
 });

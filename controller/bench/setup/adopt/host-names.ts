@@ -4,10 +4,11 @@
  */
 
 import { isIP } from "node:net";
-import { parseDocument } from "yaml";
+import { parse } from "yaml";
 import { z } from "zod";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { commandText } from "../../../base/command-text.ts";
+import { orElse } from "../../../base/file-system.ts";
 import { listed } from "../../../base/words.ts";
 import { splitAddress } from "../../cluster/access.ts";
 import type { ConnectedMachine } from "./install.ts";
@@ -141,9 +142,8 @@ function isOn(value: string | undefined): boolean {
 
 /** Later files override earlier ones. Like cloud-init, this skips what is not valid. */
 function settingsIn(texts: readonly string[] = []): Settings {
-  const documents = texts.map((text) => parseDocument(text, { uniqueKeys: false }));
-  const valid = documents.filter(({ errors }) => errors.length === 0);
-  return Object.assign({}, ...valid.map((document) => settingsSchema.safeParse(document.toJS()).data));
+  const read = (text: string): Settings => settingsSchema.parse(parse(text, { uniqueKeys: false, logLevel: "error" }));
+  return Object.assign({}, ...texts.map((text) => orElse(() => read(text), {})));
 }
 
 /** The names in the addresses of a board and its broker, and those of the other brokers, which it must resolve. */
