@@ -4,8 +4,10 @@ import { join } from "node:path";
 import { readTextFileOrNull } from "../../../device/board/text-file.ts";
 import { foreignNameAt } from "../../../device/mqtt/other-keys.ts";
 import { keyFiles } from "../../../device/mqtt/read-keys.ts";
+import { otherKeysCure, otherKeysText } from "../../../device/replica/data-directory/obstacles.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { patient } from "../../base/patience.ts";
 import { brokerPlace, urlOf } from "./access.ts";
 
@@ -32,4 +34,9 @@ export async function machinesWithOtherKeys(bench: Bench, folder: string): Promi
     return name === broker.node ? [name] : [];
   });
   return [...new Set((await Promise.all(found)).flat())];
+}
+
+/** The sentences about machines that answer with other keys. */
+export function otherKeysAdvice(machines: readonly string[]): string {
+  return `${otherKeysText(machines)}. ${otherKeysCure(benchCommand)}`;
 }

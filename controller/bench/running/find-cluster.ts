@@ -21,7 +21,7 @@ import { BenchFailure } from "../../base/bench.ts";
 import { adrift } from "../../base/invocation.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { type RunningCluster, rackBrokers } from "../cluster/access.ts";
-import { machinesWithOtherKeys } from "../cluster/other-keys.ts";
+import { machinesWithOtherKeys, otherKeysAdvice } from "../cluster/other-keys.ts";
 import { defaultKeyName } from "../keys/client-with-keys.ts";
 import { readUpFile } from "../local/up-file.ts";
 import { clientOfCopy } from "./client-copy.ts";
@@ -132,7 +132,7 @@ async function whyUnconnected(
 function otherKeysNote(client: ConnectedClient): string {
   const names = client.brokers().flatMap(({ foreignName }) => foreignName ?? []);
   if (names.length === 0 || client.answeredBy() !== null) return "";
-  return ` ${otherKeysText(names.map((name) => printable(name)))}. ${otherKeysCure(benchCommand)}`;
+  return ` ${otherKeysAdvice(names.map((name) => printable(name)))}`;
 }
 
 /** The keys of the name that `--as` gives; `null` for a cluster without keys. A client's copy of a rack's folder needs no `--as`. */

@@ -69,7 +69,7 @@ function outputOf(answer: Body): unknown {
 }
 
 /** A response as a model file sees it. It shares no object with the original. Runs before format 10 have no headers. */
-export function modelResponseOf({ status, body, headers }: HttpResponse): HttpResponse {
+function modelResponseOf({ status, body, headers }: HttpResponse): HttpResponse {
   const response = responseOf({ status, body: withPlainNumbers(body) });
   let copy: HttpHeaders | undefined;
   return headers === undefined ? response : withHiddenHeaders(response, () => (copy ??= structuredClone(headers)));

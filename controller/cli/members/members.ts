@@ -1,10 +1,9 @@
 /** `adrift members`: lists, adds and removes the members of a running cluster. */
 
 import { drainingBoards } from "../../../device/removal/index.ts";
-import { otherKeysCure, otherKeysText } from "../../../device/replica/data-directory/obstacles.ts";
 import { boardOf } from "../../../device/transport/message-codec.ts";
 import { controllerName } from "../../../device/transport/topics.ts";
-import { benchCommand, clientCommand, rackCommand } from "../../base/advice.ts";
+import { clientCommand, rackCommand } from "../../base/advice.ts";
 import { confirms } from "../../base/answer.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { patient } from "../../base/patience.ts";
@@ -14,6 +13,7 @@ import type { RunningCluster } from "../../bench/cluster/access.ts";
 import { leaderOf } from "../../bench/cluster/agreement.ts";
 import { isLeading, namesWithOtherKeys } from "../../bench/cluster/board-table.ts";
 import { onlineStatuses } from "../../bench/cluster/misplaced-data.ts";
+import { otherKeysAdvice } from "../../bench/cluster/other-keys.ts";
 import { toleranceOf, withSharedBrokers } from "../../bench/cluster/redundancy.ts";
 import { findCluster } from "../../bench/running/find-cluster.ts";
 import { askBoards, askOverview } from "../../bench/running/overview.ts";
@@ -50,14 +50,10 @@ export async function members(
       const rows = error instanceof BenchFailure ? await askBoards(target, options) : [];
       const otherKeys = namesWithOtherKeys(rows);
       if (otherKeys.length === 0 || rows.some(isLeading)) throw error;
-      throw new BenchFailure(`No board with these keys leads, so nothing was changed. ${otherKeysNote(otherKeys)}`);
+      throw new BenchFailure(`No board with these keys leads, so nothing was changed. ${otherKeysAdvice(otherKeys)}`);
     });
     return await changeMembers(shell, change, survey, options);
   });
-}
-
-function otherKeysNote(boards: readonly string[]): string {
-  return `${otherKeysText(boards)}. ${otherKeysCure(benchCommand)}`;
 }
 
 async function list({ out, err }: Shell, target: RunningCluster, options: MembersOptions): Promise<ExitStatus> {
@@ -70,7 +66,7 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
   const otherKeys = namesWithOtherKeys(rows);
   if (source === undefined) {
     const none = `No board of ${target.cluster} answers. Start the boards.`;
-    throw new BenchFailure(otherKeys.length > 0 ? otherKeysNote(otherKeys) : none);
+    throw new BenchFailure(otherKeys.length > 0 ? otherKeysAdvice(otherKeys) : none);
   }
   const all = membersIn({ statuses, leader: source });
   const leader = leading && boardOf(leading.member);
@@ -85,7 +81,7 @@ async function list({ out, err }: Shell, target: RunningCluster, options: Member
   if (options.json === true)
     out.write(`${JSON.stringify({ cluster: target.cluster, leader, members: all, draining, otherKeys, survives })}\n`);
   else out.write(`${table.join("\n")}\n${votersText(source.voters.map(boardOf), survives)}.\n`);
-  if (otherKeys.length > 0) err.write(`${otherKeysNote(otherKeys)}\n`);
+  if (otherKeys.length > 0) err.write(`${otherKeysAdvice(otherKeys)}\n`);
   if (leader !== null) return exitStatus.done;
   err.write(
     `No board leads, so this list from ${boardOf(source.member)} may be outdated. See "${clientCommand("status")}".\n`,

@@ -9,6 +9,7 @@
 const fs = require("node:fs");
 const { requestRealTime } = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
+const { isPath } = require("./disk/layout.cjs");
 const { intercept, isCalledByLoader, nativeBinding } = require("./intercept.cjs");
 const { delayResult, schedule, schedulePromise } = require("./operations.cjs");
 const { release } = require("./turns.cjs");
@@ -156,11 +157,6 @@ function isOnDisk(descriptor) {
   } catch {
     return false;
   }
-}
-
-/** @param {unknown} value */
-function isPath(value) {
-  return typeof value === "string" || value instanceof Uint8Array || value instanceof URL;
 }
 
 /** @param {unknown} value */

@@ -1,13 +1,14 @@
-/** Measures the processor time that a process and its descendants get, and how long they wait for it. Only on Linux. */
+/** Measures the CPU time that a process and its descendants get, and how long they wait for it. Only on Linux. */
 
 import { readdirSync, readFileSync } from "node:fs";
+import { orElse } from "../../../base/file-system.ts";
 
 /** Microseconds, summed over threads. */
 export type Usage = {
   readonly runUs: number;
   /** The part of `runUs` that the program has used itself, without its children. */
   readonly ownRunUs: number;
-  /** Ready to run, but without a processor. */
+  /** Ready to run, but without a CPU. */
   readonly waitUs: number;
 };
 
@@ -47,12 +48,13 @@ export function familyOf(first: number): readonly number[] {
   return [...new Set(Array.from(threadsOf(first).values(), ({ pid }) => pid))];
 }
 
+/** Processes and threads may end at any time, and other systems have no such files. */
 function threadsOf(first: number): ReadonlyMap<string, ThreadTimes> {
   const threads = new Map<string, ThreadTimes>();
   const depths = new Map([[first, 0]]);
   for (const [pid, depth] of depths) {
     const folder = `/proc/${pid}/task`;
-    for (const id of orNone(() => readdirSync(folder))) {
+    for (const id of orElse(() => readdirSync(folder), [])) {
       const [runNs, waitNs] = numbersIn(`${folder}/${id}/schedstat`);
       if (runNs === undefined || waitNs === undefined) continue;
       threads.set(id, { pid, depth, runUs: runNs / 1_000, waitUs: waitNs / 1_000 });
@@ -63,14 +65,5 @@ function threadsOf(first: number): ReadonlyMap<string, ThreadTimes> {
 }
 
 function numbersIn(path: string): readonly number[] {
-  return orNone(() => readFileSync(path, "latin1").match(/\d+/g) ?? []).map(Number);
-}
-
-/** Processes and threads may end at any time, and other systems have no such files. */
-function orNone(read: () => readonly string[]): readonly string[] {
-  try {
-    return read();
-  } catch {
-    return [];
-  }
+  return orElse(() => readFileSync(path, "latin1").match(/\d+/g)?.map(Number) ?? [], []);
 }

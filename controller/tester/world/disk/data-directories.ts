@@ -165,11 +165,7 @@ function explainingErrors<Result>({ folder }: ProgramCommand, copy: () => Result
   } catch (error) {
     if (errorCode(error) === "") throw error;
     const advice = "Free some space there, or set TMPDIR to another folder.";
-    throw new UserError(
-      `The nodes' copies of ${folder} cannot be made in ${tmpdir()}: ${messageOf(error)}. ${advice}`,
-      {
-        cause: error,
-      },
-    );
+    const problem = `The nodes' copies of ${folder} cannot be made in ${tmpdir()}: ${messageOf(error)}.`;
+    throw new UserError(`${problem} ${advice}`, { cause: error });
   }
 }

@@ -19,7 +19,7 @@ const resolvedPath = /^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/;
 /** Set while `withoutLinks` calls the system, since that call is intercepted too. */
 let isResolving = false;
 
-/** @type {(given: unknown) => boolean} Otherwise it is a descriptor, or invalid. */
+/** @type {(given: unknown) => given is string | Uint8Array | URL} Otherwise it is a descriptor, or invalid. */
 function isPath(given) {
   return typeof given === "string" || isUint8Array(given) || given instanceof URL;
 }

@@ -4,8 +4,9 @@
 /** @import { FsBinding, NativePath, StatValues } from "../internals.ts" */
 /** @import { Field } from "./ledger.cjs" */
 const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = require("node:fs").constants;
-const { dirname, resolve } = require("node:path");
+const { dirname } = require("node:path");
 const { peekDateMs } = require("../clocks.cjs");
+const { absolutePath } = require("../disk/layout.cjs");
 const { afterSuccess, intercept } = require("../intercept.cjs");
 const { ledger } = require("./ledger.cjs");
 
@@ -36,7 +37,7 @@ class Stamper {
 
   /** @type {(path: NativePath, flags: number) => (descriptor: number | null) => void} */
   open(path, flags) {
-    const mayChange = (flags & (O_CREAT | O_WRONLY | O_RDWR)) !== 0 && !caches.test(textOf(path));
+    const mayChange = (flags & (O_CREAT | O_WRONLY | O_RDWR)) !== 0 && !caches.test(absolutePath(path));
     const isNew = mayChange && (flags & O_CREAT) !== 0 && this.#valuesOf(path) === null;
     return (descriptor) => {
       if (mayChange) this.#descriptors.add(descriptor);
@@ -61,7 +62,7 @@ class Stamper {
   mkdir(path) {
     /** @type {string[]} */
     const missing = [];
-    for (let at = textOf(path); at !== dirname(at) && this.#valuesOf(at) === null; at = dirname(at))
+    for (let at = absolutePath(path); at !== dirname(at) && this.#valuesOf(at) === null; at = dirname(at))
       missing.unshift(at);
     return () => {
       for (const each of missing) this.created(each);
@@ -109,7 +110,7 @@ class Stamper {
 
   /** @type {(file: File, change: keyof typeof fieldsOf, way?: "stat" | "lstat") => void} */
   stamp(file, change, way) {
-    const values = typeof file !== "number" && caches.test(textOf(file)) ? null : this.#valuesOf(file, way);
+    const values = typeof file !== "number" && caches.test(absolutePath(file)) ? null : this.#valuesOf(file, way);
     if (values === null) return;
     const dateMs = peekDateMs();
     const microseconds = dateMs === this.#last.dateMs ? Math.min(this.#last.microseconds + 1, microsecondsMax) : 0;
@@ -181,13 +182,8 @@ function stampChanges(binding) {
 }
 
 /** @type {(path: NativePath) => string} */
-function textOf(path) {
-  return resolve(typeof path === "string" ? path : Buffer.from(path).toString());
-}
-
-/** @type {(path: NativePath) => string} */
 function parentOf(path) {
-  return dirname(textOf(path));
+  return dirname(absolutePath(path));
 }
 
 module.exports = { stampChanges };

@@ -11,6 +11,7 @@
 import { type ClusterState, canGo } from "../../../../../device/removal/index.ts";
 import { rackCommand } from "../../../../base/advice.ts";
 import { listed } from "../../../../base/words.ts";
+import { otherKeysAdvice } from "../../../cluster/other-keys.ts";
 import { clusterStateOf } from "../../../cluster/redundancy.ts";
 import { replicationIn } from "../../../cluster/replication.ts";
 import type { Machine } from "../machines/machine.ts";
@@ -22,15 +23,7 @@ import { type SetAside, settleMisfits } from "./misfits.ts";
 import { type Bootstrap, memberIdOf, membersOf, type Observed } from "./observed.ts";
 import { dataObstacles, refuse, systemObstacles } from "./obstacles.ts";
 import { checkQuota } from "./quota.ts";
-import {
-  absentBoards,
-  addressNotes,
-  lostRecords,
-  otherKeysAdvice,
-  risksOfCopies,
-  sharedHostNames,
-  whyNoVotes,
-} from "./remarks.ts";
+import { absentBoards, addressNotes, lostRecords, risksOfCopies, sharedHostNames, whyNoVotes } from "./remarks.ts";
 import { checkRivals } from "./rivals.ts";
 import {
   type Adoption,

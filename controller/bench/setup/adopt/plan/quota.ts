@@ -6,7 +6,7 @@ import { grouped } from "../../../../base/words.ts";
 import type { Machine } from "../machines/machine.ts";
 import type { Draft, Findings } from "./draft.ts";
 
-/** Machines of one size differ a little in the memory that Linux gets. A quota has fallen below this part of the former one. */
+/** Machines of one size differ a little in the memory that Linux gets. So a quota counts as lower only below this part of another. */
 const samePart = 0.9;
 
 /** Refuses a quota below the size of the cluster's state, and names one that falls, or that a machine has no memory for. */

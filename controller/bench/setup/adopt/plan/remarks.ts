@@ -1,9 +1,9 @@
 /** What the user must know before an adoption: what is lost, what changes, and what is left to do. */
 
 import { canGo, type Removal } from "../../../../../device/removal/index.ts";
-import { otherKeysCure, otherKeysText } from "../../../../../device/replica/data-directory/obstacles.ts";
 import { benchCommand } from "../../../../base/advice.ts";
 import { listed } from "../../../../base/words.ts";
+import { otherKeysAdvice } from "../../../cluster/other-keys.ts";
 import { clusterStateOf, partitionsText } from "../../../cluster/redundancy.ts";
 import { servedProtocols } from "../../../protocol-ports.ts";
 import { type Draft, movedBoards, replacedBoards } from "./draft.ts";
@@ -77,11 +77,6 @@ export function absentBoards(draft: Draft, { missing }: Bootstrap): readonly str
     ...(rekeyed.length === 0 ? [] : [otherKeysAdvice(rekeyed)]),
     ...outdated.map((board) => `${board} does not answer, and keeps the old addresses. Adopt it when it is back.`),
   ];
-}
-
-/** The sentences about boards that answer with other keys. */
-export function otherKeysAdvice(boards: readonly string[]): string {
-  return `${otherKeysText(boards)}. ${otherKeysCure(benchCommand)}`;
 }
 
 /** Why the named boards will not vote when the last step ends, and what to do then; `null` if they will. */
