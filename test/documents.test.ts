@@ -12,7 +12,7 @@ import {
   generatedPart,
   labTable,
   makeFolder,
-  mutantTable,
+  mutantTables,
   quoted,
   readDocument,
   readDocuments,
@@ -40,7 +40,7 @@ describe("the documents agree with the code", () => {
   });
 
   test("the list of mutants agrees with sim/mutants.ts (otherwise: npx tsx test/write-documents.ts)", () => {
-    expect(generatedPart(invariants, "mutants")).toBe(mutantTable());
+    expect(generatedPart(invariants, "mutants")).toBe(mutantTables());
   });
 
   test.each(faultTables())(

@@ -233,15 +233,20 @@ export function labTable(): string {
   return `| lab | title | minutes |\n| --- | --- | --- |\n${rows.join("")}`;
 }
 
-/** The table of mutants in docs/reference/invariants.md. */
-export function mutantTable(): string {
-  const rows = allMutants.map(({ name, section, consequence, replication }) => {
+/** The tables of mutants in docs/reference/invariants.md: those with an experiment, then the others by the rule that they break. */
+export function mutantTables(): string {
+  const shown = ["| mutant | breaks | experiment | what a client observes |", "| --- | --- | --- | --- |"];
+  const othersBySection = new Map<string, readonly string[]>();
+  for (const { name, section, replication } of allMutants) {
+    const label = `\`${name}\`${replication === undefined ? "" : ` (${replication})`}`;
     const damage = damageOf(name);
-    const seen = damage === null ? "" : `${damage.observed} (\`${damage.experiment}\`)`;
-    return `| \`${name}\` | ${section}${replication === undefined ? "" : `, only ${replication}`} | ${consequence} | ${seen} |`;
-  });
-  const head = ["| mutant | breaks | what goes wrong | what a client observes |", "| --- | --- | --- | --- |"];
-  return `${[...head, ...rows].join("\n")}\n`;
+    if (damage === null) othersBySection.set(section, [...(othersBySection.get(section) ?? []), label]);
+    else shown.push(`| ${label} | ${section} | \`${damage.experiment}\` | ${damage.observed} |`);
+  }
+  const others = [...othersBySection]
+    .sort(([one], [other]) => one.localeCompare(other, "en", { numeric: true }))
+    .map(([section, labels]) => `| ${section} | ${labels.join(", ")} |`);
+  return [...shown, "", "| breaks | mutants without an experiment |", "| --- | --- |", ...others, ""].join("\n");
 }
 
 /** Runs a TypeScript file as a Node test. Throws with its output if it fails. */

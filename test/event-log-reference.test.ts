@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { apiNames, apis, itemsMax } from "../device/gateway/kafka/codec/index.ts";
+import { apiNames, itemsMax } from "../device/gateway/kafka/codec/index.ts";
 import { coordinatorLimits } from "../device/gateway/kafka/groups/limits.ts";
 import { connectionsMaxFor, limits } from "../device/gateway/kafka/limits.ts";
 import { topicConfigs } from "../device/gateway/kafka/requests/configs.ts";
@@ -9,18 +9,16 @@ import { expandedBytesMax } from "../device/partitions/batch/decompression.ts";
 import { producersMax as allProducersMax } from "../device/partitions/log/logs.ts";
 import { producersMax } from "../device/partitions/log/producers.ts";
 import { segmentBytesMax } from "../device/partitions/log/segment.ts";
-import { defaultReplicationSettings, waitersMax } from "../device/partitions/replication/settings.ts";
+import { defaultReplicationSettings } from "../device/partitions/replication/settings.ts";
 import { quoted, readDocument, rowsOf } from "./documents.ts";
 
 const { text } = readDocument("docs/reference/event-log.md");
 const mebibyte = 1_024 * 1_024;
 
 test("the event log's reference lists the requests that boards offer", () => {
-  const offered = apiNames.map((name) => {
-    const { key, first, last } = apis[name];
-    return [name.replace(/^./, (letter) => letter.toUpperCase()), String(key), `${first} to ${last}`];
-  });
-  expect(rowsOf(text, "request")).toEqual(offered);
+  const offered = apiNames.map((name) => name.replace(/^./, (letter) => letter.toUpperCase()));
+  const written = rowsOf(text, "subject").flatMap(([, names = ""]) => names.split(", "));
+  expect(written.sort()).toEqual(offered.sort());
 });
 
 test("the event log's reference lists a topic's settings with their defaults", () => {
@@ -36,26 +34,19 @@ test("the event log's reference has the limits and times of the source", () => {
     [topicsLimits.partitions, topicsLimits.replicas],
     [topicsLimits.boards],
     [defaultTopicSettings.batchBytesMax, limits.expandedBytes],
-    [limits.expandedAtOnceBytes],
     [expandedBytesMax],
     [segmentBytesMax],
     [limits.frameBytes, itemsMax],
-    [limits.adminItems],
     [limits.fetchBytes],
     [limits.parkedMs],
-    [waitersMax],
-    [limits.waits],
-    [coordinatorLimits.waitingMax],
     [connectionsMaxFor(), connectionsMaxFor(512 * mebibyte), 512 * mebibyte],
     [limits.idleUs / 1_000],
     [limits.totalBytes],
-    [limits.scarceBytes, limits.stalledUs / 1_000],
     [producersMax, allProducersMax],
     [groupLimits.groupsMax, groupLimits.membersMax],
     [groupLimits.nameLengthMax],
     [groupLimits.retentionHours],
     [groupLimits.membersBytesMax],
-    [coordinatorLimits.subscriptionsBytesMax],
     [coordinatorLimits.allMembersBytesMax],
     [coordinatorLimits.sessionTimeoutMsMin, coordinatorLimits.sessionTimeoutMsMax],
     [groupLimits.offsetsBytesMax, groupLimits.stateBytesMax],

@@ -7,7 +7,7 @@ import {
   generatedPart,
   labTable,
   makeFolder,
-  mutantTable,
+  mutantTables,
   readDocument,
   root,
   runCommand,
@@ -26,5 +26,5 @@ writeFileSync(join(root, goLibraryPath), joinGoLibrary());
 const { out } = await runCommand("npx adrift demo", makeFolder());
 write("README.md", "demo", demoPicture(out));
 write("docs/labs/README.md", "labs", labTable());
-write("docs/reference/invariants.md", "mutants", mutantTable());
+write("docs/reference/invariants.md", "mutants", mutantTables());
 for (const table of faultTables()) write(...table);

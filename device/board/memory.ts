@@ -32,7 +32,8 @@ const snapshotAfterBytesMax = 8 * 2 ** 20;
 /**
  * The default settings for a board with a heap of this size, and `logRoomBytes` of its disk for the log. The state gets a third of
  * the heap, because it exists twice while a snapshot is received, or while it is overwritten during a snapshot. The log and the
- * stored answers share the last third.
+ * stored answers share the last third. If uncommitted entries exceed their share, writes wait. If stored answers exceed theirs, the
+ * leader rejects commands from sessions that hold more than 16 KiB.
  */
 export function defaultsForHeap(heapBytes: number, logRoomBytes: number): ReplicaOptions {
   const { raft } = defaultReplicaOptions;

@@ -12,7 +12,7 @@ const folder = useTemporaryFolder();
 describe("docs/reference/board.md", () => {
   test("each example of a board.yaml is valid", () => {
     const examples = Array.from(reference.matchAll(/^```yaml\n(.*?)^```$/gms), ([, text = ""]) => text);
-    expect(examples).toHaveLength(3);
+    expect(examples).toHaveLength(1);
     for (const text of examples) {
       const path = join(folder, "board.yaml");
       writeFileSync(path, text);

@@ -2,7 +2,7 @@
  * Runs a program as a process that speaks Maelstrom's protocol: one message on each line of standard input and output.
  *
  * It uses Node's ordinary timers, which `adrift test` puts on virtual time with its preload. Without that, as on boards and under
- * Maelstrom, it runs in real time: only the preload can tell when asynchronous work is done.
+ * Maelstrom, it runs in real time: only the preload can detect when asynchronous work is done.
  */
 
 import { createInterface } from "node:readline";
@@ -30,7 +30,13 @@ const withoutEnvironment =
 /** Node fires a longer timer at once. */
 const delayMsMax = 2 ** 31 - 1;
 
-/** Connects a program to standard input and output, until the input ends. The program and its handlers may be `async`. */
+/**
+ * Connects a program to standard input and output, until the input ends. The program and its handlers may be `async`.
+ *
+ * Virtual time comes through `NODE_OPTIONS`. The program runs in real time without that variable, in other runtimes, or if an entry
+ * point in `node_modules` imports this module only indirectly. In a container without any of Adrift's environment variables, only a
+ * synchronous program can use virtual time and save state.
+ */
 export function serve(program: AsyncProgram): void {
   serveTo((line) => process.stdout.write(line), program);
 }
@@ -65,7 +71,7 @@ class ServedNode implements EventLoop {
   readonly #init: Message;
   readonly #write: (line: string) => void;
   readonly #turns: Turns;
-  /** Also set without the bench's environment. In real time, such a process could not tell that it may save. */
+  /** Also set without the bench's environment. In real time, such a process could not detect that it may save. */
   readonly #keepsTurns: boolean;
   /** The messages that have arrived during an asynchronous start; `null` at all other times. */
   #early: TimedMessage[] | null = null;

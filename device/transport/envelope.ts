@@ -57,7 +57,10 @@ export type BoardRequest =
   /** Makes the board blink, so that a person can find it. Returns `true` when it starts. */
   | { readonly type: "identify"; readonly client: string; readonly request: number; readonly forMs: number };
 
-/** Returns a piece of a backup's text. Only the controller may send it. */
+/**
+ * Returns a piece of a backup's text. Only the controller may send it. The reply has `text`, and finally `sha256`. A board that
+ * accepts `received` and the optional fields of `records` replies with `isPipelined`.
+ */
 export type BackupRequest = {
   readonly type: "backup";
   readonly client: string;

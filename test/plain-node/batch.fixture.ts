@@ -1,4 +1,12 @@
-/** Runs many small programs in one process, under plain Node or in the simulator. A program is the body of an asynchronous function. */
+/**
+ * Runs many small programs in one process, under plain Node or in the simulator. A program is the body of an asynchronous function.
+ *
+ * No result may depend on a duration, so each program is of one of three kinds:
+ *
+ * - Each step waits for the effects of the last, so one result is possible. Each seed must give it.
+ * - It races, and returns the guarantees that it saw broken. As under plain Node, there must be none.
+ * - It races, and has few possible results. Some seed must give the real one.
+ */
 
 import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";

@@ -20,7 +20,7 @@ export function certainAt({ outcome, completePosition }: JepsenOperation): numbe
   return (outcome === "ok" ? completePosition : null) ?? Number.POSITIVE_INFINITY;
 }
 
-/** The finding on a history without a successful read. Jepsen calls it valid, except for a set. */
+/** The finding on a history without a successful read. Jepsen calls it valid, except for a set, but it shows nothing. */
 export function neverRead(name: string): Finding {
   const reason = "No read succeeded, so the history cannot show an anomaly. End the test with a read.";
   return { name, verdict: "unknown", reason, operations: [] };

@@ -139,7 +139,7 @@ type PartVerdict = {
   readonly reason: string;
   readonly diagram?: string;
   readonly deadEnd?: DeadEnd<number>;
-  /** Replaces the usual advice for `unknown`. */
+  /** For `unknown`: what would let the check finish. */
   readonly advice?: string;
   readonly shown?: readonly { readonly index: number }[];
   readonly order?: readonly { readonly index: number; readonly at: number }[];

@@ -1,4 +1,4 @@
-/** Bundles the code that boards run for a run, into one file for a plain `node FILE`. */
+/** Bundles the code that boards execute in a run, into one file for a plain `node FILE`. */
 
 import { bundleAgent, ownModule } from "../../base/child/bundle.ts";
 

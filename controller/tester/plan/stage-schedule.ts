@@ -23,11 +23,37 @@ export type StageRecord = {
   readonly stall: RaftViolation | null;
 };
 
-/** The steps of the stages beyond Figure 2. */
+/**
+ * The steps of the stages beyond Figure 2.
+ *
+ * - `lose`: drops the responses to the next step's `write`, `read`, `cas` or `swaps`, until `retry`.
+ * - `resend:A`, `retry`: resends those requests to `A`, or to the leader until they are answered.
+ * - `stale:A`: sends `A` duplicates of requests that were answered after a `retry`.
+ * - `tail:A`: sends `A` 60 writes without waiting for responses.
+ * - `fill`, `grow`: completes 60 or 1,200 requests. A run with `grow` is not shrunk.
+ * - `snap`: sends up to 51 requests, until the leader takes a snapshot.
+ * - `rejoin:A`: like `agree`, and `A` must catch up within 20 round trips.
+ * - `small`: like `agree`, and logs and saved states must be small within ten election timeouts.
+ */
 const laterVerbs = {
   withNodes: ["resend", "stale", "tail", "rejoin"],
   alone: ["lose", "retry", "fill", "grow", "snap", "small"],
 } as const;
+/**
+ * The steps that name nodes.
+ *
+ * - `elect:B`: waits for a leader, and calls it `B`.
+ * - `write:A`, `read:A`, `cas:A`: sends `A` one such request.
+ * - `cut:AB`: partitions `A` and `B` from the rest.
+ * - `mute:A`, `deaf:A`: drops all messages from `A`, or to `A`.
+ * - `crash:AB`, `start:AB`: crashes or restarts `A` and `B`.
+ * - `writes:A`: sends `A` twelve writes.
+ * - `swaps:A`: sends `A` compare-and-swaps that reveal skipped or repeated entries.
+ * - `late:A`, `slow:A`: holds back the messages to `A`, or from `A`.
+ * - `repeat:A`, `replay:A`: redelivers old messages to `A`. `replay` shuffles them, and includes lost ones.
+ * - `audit:AB`: tries to make `A` and `B` each lead, and reads every key there.
+ * - `echo:A`: keeps redelivering `A`'s last messages until the majority has a leader.
+ */
 const verbsWithNodes = [
   "elect",
   "write",
@@ -48,6 +74,20 @@ const verbsWithNodes = [
   "start",
   ...laterVerbs.withNodes,
 ] as const;
+/**
+ * The steps without nodes.
+ *
+ * - `calm`, `agree`: waits until the majority follows one leader, or commits a new write.
+ * - `wait`: waits two election timeouts.
+ * - `noise`: drops, delays or duplicates some messages.
+ * - `busy`: delays goroutines until the schedule ends.
+ * - `heal`: ends all network faults.
+ * - `load`: sends twelve random requests to the cluster.
+ * - `poll`: keeps sending reads until the majority has a leader.
+ * - `release`: delivers the messages that were held back.
+ * - `rivals`: holds back all messages until one term has two candidates.
+ * - `twice`, `reorder`: duplicates all messages, or reorders them.
+ */
 const verbsAlone = [
   "calm",
   "agree",

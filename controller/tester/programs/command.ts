@@ -46,7 +46,7 @@ export function inVirtualTime(
   command: ProgramCommand,
   run: Pick<RunSettings, "storedFormat" | "backing">,
 ): ProgramCommand {
-  // An exported function had no process then.
+  // Before format 8, an exported function never had a process, so it has no former time.
   const former = predates(8, run) && command.ownsOutput !== true && { ADRIFT_FORMER_TIME: "1" };
   const services = serviceVariables(run.backing?.builtIn ?? []);
   return {

@@ -13,10 +13,10 @@ export type Ending =
   | { readonly kind: "exited"; readonly status: number | null; readonly signal: string | null }
   | { readonly kind: "endless" };
 
-/** What code may want to know about a failure. It is neither stored nor printed, so a run on boards has none. */
+/** The details of a failure for other code. They are neither stored nor printed, so a run on boards has none. */
 export type FailureFacts = {
   readonly ending?: Ending;
-  /** The message without its last sentences, for a report that shows more than they tell. */
+  /** The message without its last sentences, for a report that has the details itself. */
   readonly summary?: string;
 };
 

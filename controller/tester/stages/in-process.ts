@@ -51,7 +51,7 @@ export function tryCase(program: Program, stageCase: StageCase, { shrinks = fals
   return failureOf(shrinks && run.judged.verdict === "invalid" ? runAll(program, shrink(run, unlimited)) : run);
 }
 
-/** The settings of a run that runs a case. `names` replace `n0`, `n1`, …. */
+/** The settings of the run of a case. `names` replace `n0`, `n1`, …. */
 export function stageSettings(stageCase: StageCase, isRealTime: boolean, names?: readonly string[]): DirectedSettings {
   const transactions = { keyCount: 1, writesPerKeyMax: 1, transactionLengthMax: 1 };
   return {

@@ -17,7 +17,8 @@ const secondUs = 1_000_000;
 
 /**
  * A message bounces if it ends a chain of `hops` messages, each of which caused the next. The limit allows one endless chain for
- * each node, as a token in a ring needs, or a leader that answers each reply with an append. Or as many for each request as above.
+ * each node, as a token in a ring needs, or a leader that answers each reply with an append. With many requests, the
+ * limit is that of `burst.perRequest` instead.
  */
 const bouncing = { hops: 100, windowUs: 5_000_000, perNode: 10_000 } as const;
 

@@ -46,7 +46,10 @@ export function byGuess(guess: Outcome): Decider {
   };
 }
 
-/** Any majority of the nodes can decide, with or without the coordinator. */
+/**
+ * Any majority of the nodes can decide, with or without the coordinator. This runs Paxos on the outcome, whereas Paxos Commit, from
+ * Gray and Lamport's "Consensus on Transaction Commit", runs it on each shard's vote.
+ */
 export const byConsensus: Decider = (node, onDecide) =>
   createPaxos(node, (value) => onDecide(value === "commit" ? "commit" : "abort"));
 

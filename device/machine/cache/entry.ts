@@ -22,7 +22,10 @@ export type CacheEntry = {
   readonly more?: true;
 };
 
-/** One change. `write` orders the keys by their last write, for eviction. A batch names each key at most once. */
+/**
+ * One change. `write` orders the keys by their last write, for eviction. A batch names each key at most once, and its `flush`
+ * applies before its other changes. A `patch` fills gaps with zero bytes, and a score is a string in JavaScript's notation.
+ */
 export type Operation =
   | readonly ["flush", database: number]
   | readonly ["delete", database: number, key: Bytes]

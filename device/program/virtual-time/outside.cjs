@@ -97,7 +97,7 @@ function checkPatience(activity) {
   if (busyMs > busyMsMax) requestRealTime(activity);
 }
 
-/** How long the main thread has been ready to run without getting a CPU. Only Linux tells. */
+/** How long the main thread has been ready to run without getting a CPU. Only Linux reports that. */
 function waitForCpuMs() {
   try {
     return Number(readFileSync("/proc/self/schedstat", "utf8").split(" ")[1]) / 1e6;

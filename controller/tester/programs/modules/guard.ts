@@ -11,7 +11,7 @@ import { UserError } from "../../../base/shell.ts";
 const entry = Symbol.for("adrift.guarded");
 const script = new Script('globalThis[Symbol.for("adrift.guarded")]()');
 
-/** Code counts as endless if it has used this much processor time when its timeout ends. */
+/** Code counts as endless if it has used this much CPU time when its timeout ends. */
 const computingMsMin = 5_000;
 const timeoutsMs = [10_000, 20_000];
 const lastTimeoutMs = 40_000;
@@ -58,7 +58,7 @@ export async function withGuard<Result>(work: (guard: Guard) => Result | Promise
         if (!(error instanceof Starved)) throw error;
       }
     }
-    // Code that blocks, as on reading standard input, never gets enough processor time.
+    // Code that blocks, as on reading standard input, never gets enough CPU time.
     return await work((action) => guarded(action, lastTimeoutMs, 0));
   } finally {
     stopWatching();

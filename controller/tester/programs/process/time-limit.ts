@@ -44,7 +44,7 @@ export class TimeLimit {
     const spentUs = this.#spentUs;
     spentUs.computing += Math.min(intervalUs, ownRunUs);
     spentUs.working += Math.min(intervalUs, runUs);
-    // Linux reports a wait for a processor only at its end, so it may take back earlier intervals.
+    // Linux reports a wait for a CPU only at its end, so it may take back earlier intervals.
     spentUs.waiting = Math.max(0, spentUs.waiting + intervalUs - runUs - waitUs);
     const activity = activities.find((each) => spentUs[each] >= this.#allowance[each] * 1_000_000);
     return activity === undefined ? null : { activity, seconds: this.#allowance[activity] };

@@ -113,7 +113,10 @@ export class DrawnStops implements StopChoice {
     return true;
   }
 
-  /** A new site needs no such pause: an interrupted compaction is often repeated at once, and then not for a long time. */
+  /**
+   * A further stop at a site waits for new successes. The first one does not: an interrupted compaction is often repeated at once,
+   * and then not for a long time.
+   */
   #mayRepeat(phase: Opportunity["phase"], tears: boolean): boolean {
     const hasWorked = this.#conditions.successes() >= this.#successesAtStop + successesBetweenStops;
     return !this.#isUsedUp(phase, tears ? "tearing" : "repeating") && (hasWorked || phase !== "work");

@@ -112,7 +112,7 @@ class UdpSocket {
   }
 
   /**
-   * Returns the length plus 1, which tells Node that the datagram has left. A connected socket gets no address.
+   * Returns the length plus 1, which Node takes to mean that the datagram has left. A connected socket gets no address.
    *
    * @type {(request: unknown, chunks: Uint8Array[], count: number, port: number, address: unknown) => number}
    */
