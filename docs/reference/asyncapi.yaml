@@ -229,7 +229,7 @@ components:
               lastIndex: 10
               voters: [pi-1, pi-2, pi-3]
               learners: []
-              version: 0.6.0
+              version: 0.7.0
               carrier: true
         - name: offline
           payload: { v: 1, from: pi-1, boot: 3, connection: 1, seq: 0, online: false, status: null }
