@@ -199,5 +199,5 @@ async function tryCommand(command: string, note: string | undefined): Promise<vo
   printed.set(command, out);
   expect(err).toBe("");
   expect(out).not.toBe("");
-  expect(status).toBe(note === "invalid" ? 1 : 0);
+  expect(status, out).toBe(note === "invalid" ? 1 : 0);
 }

@@ -3,6 +3,7 @@
 import { spawnSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
@@ -114,6 +115,14 @@ test("a function outside the working directory has its own files too", async () 
   const { promises } = await createProject().run(`test --json -w unique-ids --time-limit 1 ${join(source, "ids.ts")}`);
   expect([promises[0].verdict, promises[0].name]).toEqual(["invalid", expect.stringContaining("unique")]);
   expect(readdirSync(source)).toEqual(["ids.ts"]);
+});
+
+test.each(["echo.ts", "echo.mjs"])("%s can import TypeScript by an absolute path", async (name) => {
+  const { write, run } = createProject();
+  const path = join(temporaryFolder(), "handlers.ts");
+  writeFileSync(path, "export const start = async () => ({ echo: async ({ echo }: { echo: string }) => ({ echo }) });");
+  write(name, `export { start as default } from ${JSON.stringify(name.endsWith(".ts") ? path : pathToFileURL(path))};`);
+  expect(await run(`test --json -w echo --time-limit 1 ${name}`)).toMatchObject({ verdict: "valid" });
 });
 
 test("a stack trace names the user's file", async () => {

@@ -37,3 +37,8 @@ export type ModuleFormat = "module" | "commonjs";
 
 /** How one module asks for another. */
 export type RequestKind = "import" | "require";
+
+/** Whether a specifier is an absolute path or a file's URL. */
+export function isAbsoluteSpecifier(specifier: string): boolean {
+  return /^(?:\/|file:|[a-z]:[\\/])/i.test(specifier);
+}

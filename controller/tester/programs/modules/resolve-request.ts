@@ -6,8 +6,8 @@ import { dirname, join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import type { PluginBuild } from "esbuild";
 import { orElse } from "../../../base/file-system.ts";
-import { packageAround, readManifest } from "../project-files.ts";
-import { ownPackage } from "./compiled.ts";
+import { isOwnFile, packageAround, readManifest } from "../project-files.ts";
+import { isAbsoluteSpecifier, ownPackage } from "./compiled.ts";
 import type { Request } from "./inspect.ts";
 import { isJavaScript } from "./translate.ts";
 
@@ -56,7 +56,9 @@ async function resolveRequest(request: Request, importer: string, build: PluginB
   const spelled = isPath(specifier) ? orElse(() => fileSpelledBy(request, importer), null) : null;
   const target = spelled ?? (await fileByEsbuild(request, importer, build));
   if (target === null) return { ...request, target, needsHooks: false };
-  const isFound = spelled !== null || isInNamedPackage(request, target);
+  // A node runs in a copy of the project, where an absolute path would still lead to the original.
+  const isMoved = isAbsoluteSpecifier(specifier) && isOwnFile(target);
+  const isFound = !isMoved && (spelled !== null || isInNamedPackage(request, target));
   // Node imports JSON only with an attribute, and without named exports.
   return { ...request, target, needsHooks: !isFound || (kind === "import" && target.endsWith(".json")) };
 }

@@ -6,6 +6,7 @@ import { fileURLToPath, pathToFileURL } from "node:url";
 import {
   type CompiledModule,
   type CompiledProject,
+  isAbsoluteSpecifier,
   type ModuleFormat,
   ownPackage,
   type RequestKind,
@@ -58,7 +59,8 @@ export class HookRules {
   /** The path for a request that Node is not asked about; otherwise `null`. */
   resolveFirst(request: LiveRequest): string | null {
     if (request.specifier === ownPackage) return this.ownPath;
-    return this.moduleAt(request.parent)?.isTypeScript ? this.#targetOf(request) : null;
+    const isOurs = this.moduleAt(request.parent)?.isTypeScript || isAbsoluteSpecifier(request.specifier);
+    return isOurs ? this.#targetOf(request) : null;
   }
 
   /** The path for a request that Node has failed to resolve. @throws `error` if there is none */
