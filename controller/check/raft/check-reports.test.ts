@@ -65,6 +65,8 @@ const elected = ["a candidate 1, vote 1 a", "b follower 1, vote 1 a", "a leader 
 const stored = [...elected, "a log 1 1=7", "b log 1 1=7"];
 const committed = [...stored, "a commit 1"];
 const reelected = [...stored, "a candidate 2, vote 2 a", "b follower 2, vote 2 a", "a leader 2"];
+const copiedInTerm2 = [...reelected, "a log 2 2=8", "c follower 1, log 1 1=7", "c follower 2, log 2 2=8"];
+const relearned = "c restarts, follower 1, log 1 1=7, follower 2, log 2 2=8";
 
 test.each([
   ["election safety", [...elected, "c leader 1"]],
@@ -83,6 +85,7 @@ test.each([
   ["a follower keeps the entries of its leader", [...stored, "b log 1"]],
   ["only entries of the leader's term are committed by counting", [...reelected, "a commit 1"]],
   ["the term survives a crash", [...elected, "b restarts, follower 0"]],
+  ["the term survives a crash", [...copiedInTerm2, "a commit 2", relearned]],
   ["the vote survives a crash", [...elected, "b restarts, follower 1"]],
   ["the log survives a crash", [...committed, "b restarts, follower 1, vote 1 a"]],
 ])("finds a violation of: %s", (property, lines) => {
@@ -95,6 +98,10 @@ test.each([
     [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"],
   ],
   ["a crash erases a copy that no commit needed", [...committed, "c follower 1, log 1 1=7", "c restarts, follower 1"]],
+  [
+    "a crash erases a term and a copy, which the leader sends again at once",
+    [...copiedInTerm2, relearned, "a commit 2"],
+  ],
   [
     "a crash cuts off the report of a copy",
     [...elected, "a log 1 1=7", "a commit 1", "b restarts, follower 2, log 1 1=7"],

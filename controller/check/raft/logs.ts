@@ -134,13 +134,17 @@ export class Logs {
 
   #compareRestored(log: NodeLog): void {
     const { boot, beforeCrash, entries } = log;
-    for (const entry of beforeCrash ?? []) {
+    if (beforeCrash === null) return;
+    // The leader may send its term and its entries again so soon after the start that the entries seem restored.
+    const term = boot.steps.findLast(({ isRestoring }) => isRestoring)?.termMin ?? 0;
+    for (const entry of beforeCrash) {
       const holding = entry.holdings.get(boot.node);
       const removal = holding?.removal?.step;
       // A handler may be about to write a restored entry again.
       const isRestored = entries[entry.index - 1] === entry || (removal?.boot === boot && removal.isAwaiting);
       const of = !isRestored ? "log" : boot.restoredTerm < entry.term ? "term" : null;
-      if (holding !== undefined && of !== null) holding.loss = { boot, of, isRepaired: false };
+      const isRepaired = isRestored && term >= entry.term;
+      if (holding !== undefined && of !== null) holding.loss = { boot, of, isRepaired };
       if (holding !== undefined && of === "log") this.#checkLostSnapshot(holding.first, entry, boot);
     }
     log.beforeCrash = null;
