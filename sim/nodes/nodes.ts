@@ -356,6 +356,11 @@ export class NodeWorld {
     return this.#node(id).saved;
   }
 
+  /** How often a node has saved a state that differs from the one before. */
+  saveCountOf(id: string): number {
+    return this.#node(id).saveCount;
+  }
+
   /** The disk on which a node's state is saved. */
   diskOf(id: string): SimDisk {
     return this.#node(id).disk;

@@ -43,6 +43,8 @@ type Departure = { readonly messages: readonly Message[]; unsaved: Json | undefi
 /** A node. Calls that do not change its state return `false` and have no effect. */
 export class SimNode {
   readonly clock = new BoardClock(0, 0, 0);
+  /** How often it has saved a state that differs from the one before. */
+  saveCount = 0;
   readonly #settings: SimNodeSettings;
   /** `null` while the node is dead. */
   #host: Host | null = null;
@@ -57,6 +59,7 @@ export class SimNode {
   /** Turns whose messages have not left yet. */
   #outbox: Departure[] = [];
   #isSaving = false;
+  #savedText = "";
   /** Turns that wait until the node resumes; `null` if it is not paused. */
   #backlog: (() => void)[] | null = null;
 
@@ -183,10 +186,13 @@ export class SimNode {
     if (latest?.unsaved === undefined || this.#isSaving) return;
     const covered = this.#outbox.slice(0, this.#outbox.indexOf(latest) + 1);
     this.#isSaving = true;
-    this.#files.replace(stateFile, asciiBytes(toAsciiJson(latest.unsaved)), (result) => {
+    const text = toAsciiJson(latest.unsaved);
+    this.#files.replace(stateFile, asciiBytes(text), (result) => {
       this.#isSaving = false;
       // If the disk is full, the messages wait for the next state that can be saved.
       if (!result.ok) return;
+      if (text !== this.#savedText) this.saveCount += 1;
+      this.#savedText = text;
       for (const departure of covered) departure.unsaved = undefined;
       this.#saveState();
       this.#sendOutbox();

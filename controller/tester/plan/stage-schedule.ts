@@ -21,6 +21,8 @@ export type StageRecord = {
   readonly moments: readonly { readonly atUs: number; readonly text: string; readonly isRequest?: true }[];
   /** The progress that the nodes did not make, which ended the run. */
   readonly stall: RaftViolation | null;
+  /** Whether the step `unsaved` would have crashed a node, had the schedule begun with it. */
+  readonly hasUnsavedChange?: boolean;
 };
 
 /**
@@ -87,6 +89,7 @@ const verbsWithNodes = [
  * - `release`: delivers the messages that were held back.
  * - `rivals`: holds back all messages until one term has two candidates.
  * - `twice`, `reorder`: duplicates all messages, or reorders them.
+ * - `unsaved`: crashes the first node that grants a vote or accepts entries without saving them, and skips the remaining steps.
  */
 const verbsAlone = [
   "calm",
@@ -101,6 +104,7 @@ const verbsAlone = [
   "twice",
   "reorder",
   "busy",
+  "unsaved",
   ...laterVerbs.alone,
 ] as const;
 const stepsMax = 200;

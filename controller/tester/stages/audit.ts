@@ -43,12 +43,16 @@ function* electAmong(
 ): Waiting<string | undefined> {
   const winner = () => [...favoured].find((node) => node === view.leaderOf(network.majority()));
   network.loses = (flight) => helpsOthers(flight, favoured, view);
-  yield* until(
-    world,
-    () => winner() !== undefined,
-    () => patience.election * view.timeoutUs,
-  );
-  network.loses = null;
+  try {
+    yield* until(
+      world,
+      () => winner() !== undefined,
+      () => patience.election * view.timeoutUs,
+    );
+  } finally {
+    // The director may abandon this step.
+    network.loses = null;
+  }
   return winner();
 }
 

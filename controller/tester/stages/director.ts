@@ -33,11 +33,13 @@ import {
   type StageContext,
   Stall,
   succeed,
+  unless,
   until,
   type Waiting,
 } from "./progress.ts";
 import { Sessions } from "./sessions.ts";
 import { StageStory } from "./story.ts";
+import { SaveWatch, type UnsavedChange } from "./unsaved.ts";
 import { withUnyieldingCandidate } from "./unyielding.ts";
 
 const bulkRequests = { tail: 60, fill: 60, grow: 1_200 };
@@ -57,6 +59,12 @@ export class StageDirector implements Director {
   readonly #slackUs: number;
   /** The nodes, by their letters. An election changes the order. */
   readonly #cast: string[];
+  /** `null` in real time, and once the schedule is over. */
+  #saveWatch: SaveWatch | null;
+  /** The first one since the step `unsaved`, or else since the first step. */
+  #unsaved: UnsavedChange | null = null;
+  /** From the step `unsaved` on. */
+  #crashesUnsaved = false;
   #stall: StageRecord["stall"] = null;
   /** `null` before the start and after the end. */
   #script: Waiting | null = null;
@@ -77,6 +85,7 @@ export class StageDirector implements Director {
     this.#scene = { world, network, view: new ClusterView(), extraTimeouts: 0, ask };
     this.#story = story;
     this.#pace = new Pace(world, this.#scene.view, stageCase);
+    this.#saveWatch = isRealTime ? null : new SaveWatch(world, this.#scene.view);
     this.#faults = new StageFaults(this.#scene, traffic, story);
     this.#sessions = new Sessions(this.#scene, { ...parts, note: (text) => story.note(text), wake });
     this.#clients = new OneShotClients(this.#scene, {
@@ -97,7 +106,8 @@ export class StageDirector implements Director {
   }
 
   get record(): StageRecord {
-    return { stageCase: this.#stageCase, moments: this.#story.moments, stall: this.#stall };
+    const hasUnsavedChange = this.#unsaved !== null && !this.#crashesUnsaved;
+    return { stageCase: this.#stageCase, moments: this.#story.moments, stall: this.#stall, hasUnsavedChange };
   }
 
   get lag(): Lag {
@@ -123,6 +133,9 @@ export class StageDirector implements Director {
     if (view.add(event, this.#pace.mayBeDelayed))
       this.#story.note(`${event.node} leads term ${view.of(event.node).term}.`);
     this.#story.noteSnapshot(event, commitIndex);
+    const unsaved = this.#saveWatch?.add(event) ?? null;
+    // A delay may come between a change and its save.
+    if (!this.#pace.mayBeDelayed) this.#unsaved ??= unsaved;
     this.wake();
   }
 
@@ -152,13 +165,10 @@ export class StageDirector implements Director {
     const { world } = this.#parts;
     const steps = parseSchedule(schedule);
     yield* this.#perform({ verb: "elect", places: [0] });
-    for (const step of steps) {
-      this.#pace.beginStep();
-      yield* this.#perform(step);
-      this.#clients.losesAnswers = step.verb === "lose";
-      // The story is ordered by time.
-      yield* pause(world, 1);
-    }
+    this.#unsaved = null;
+    yield* unless(() => this.#crashesUnsaved && this.#unsaved !== null, this.#performAll(steps));
+    this.#saveWatch = null;
+    if (this.#crashesUnsaved && this.#unsaved !== null) yield* this.#crashAfter(this.#unsaved);
     this.#pace.beginStep(false);
     yield* this.#perform({ verb: "heal", places: [] });
     yield* this.#perform({ verb: "start", places: [...this.#cast.keys()] });
@@ -171,6 +181,23 @@ export class StageDirector implements Director {
     yield* this.#clients.finish();
     // The checker excuses what happens just before the end.
     yield* pause(world, 2.1 * this.#slackUs);
+  }
+
+  *#performAll(steps: readonly ScheduleStep[]): Waiting {
+    for (const step of steps) {
+      this.#pace.beginStep();
+      yield* this.#perform(step);
+      this.#clients.losesAnswers = step.verb === "lose";
+      // The story is ordered by time.
+      yield* pause(this.#parts.world, 1);
+    }
+  }
+
+  /** The others then get the time to count what the node has confirmed. */
+  *#crashAfter({ node, what }: UnsavedChange): Waiting {
+    this.#story.note(`${node} reports ${what}, but its saved state stays the same.`);
+    this.#faults.crash([node]);
+    yield* pause(this.#parts.world, 2 * this.#slackUs);
   }
 
   *#perform({ verb, places }: ScheduleStep): Waiting {
@@ -220,6 +247,10 @@ export class StageDirector implements Director {
       case "busy":
         this.#pace.beginStep(true);
         this.#story.note("The machines are busy from now on, so goroutines are sometimes delayed.");
+        return;
+      case "unsaved":
+        this.#crashesUnsaved = true;
+        this.#unsaved = null;
         return;
       case "heal":
         network.heal();

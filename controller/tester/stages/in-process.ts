@@ -41,7 +41,7 @@ const unlimited = { mayUseFewerNodes: true, mayContinue: () => true };
 
 /** Runs the cases of a stage. A failure has the smallest schedule that was found. */
 export function searchStage(program: Program, stage: StageName): { runs: number; failure: StageFailure | null } {
-  const { run, runs } = runAll(program, search(casesOfStage(stage), unlimited));
+  const { run, runs } = runAll(program, search(casesOfStage(stage), unlimited, true));
   return { runs, failure: failureOf(run) };
 }
 

@@ -59,6 +59,14 @@ export function* until(world: NodeWorld, holds: () => boolean, limitUs: () => nu
   return holds();
 }
 
+/** Carries out steps, but abandons them once a condition holds. */
+export function* unless(holds: () => boolean, steps: Waiting): Waiting {
+  for (const untilUs of steps) {
+    yield untilUs;
+    if (holds()) return;
+  }
+}
+
 /** Lets time pass. */
 export function* pause(world: NodeWorld, us: number): Waiting {
   yield* until(

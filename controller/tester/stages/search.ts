@@ -3,6 +3,7 @@
 import { type StageCase, scheduleOf, wordsOf } from "../plan/stage-schedule.ts";
 import type { RecordedRun } from "../run/result.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
+import { withAimedCrash } from "./unsaved.ts";
 
 /** A run of a case. */
 export type StageRun = { readonly stageCase: StageCase; readonly result: RecordedRun; readonly judged: JudgedRun };
@@ -24,14 +25,23 @@ const attemptsMax = 300;
 const nodeCountMin = 3;
 /** If a program's runs differ, a case that passes once may still fail. */
 const triesWithoutRepeat = 3;
+/** A right program may save late in every run. */
+const aimedCrashesMax = 20;
 
-/** Runs the cases up to the first that fails, and shrinks that. */
-export function* search(cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
-  for (const [place, stageCase] of cases.entries()) {
+/**
+ * Runs the cases up to the first that fails, and shrinks that.
+ *
+ * @param aimsCrashes Whether a case is repeated with a crash if a node has not saved a change in it.
+ */
+export function* search(cases: readonly StageCase[], shrinking: Shrinking, aimsCrashes: boolean): Search<SearchResult> {
+  const all = [...cases];
+  for (const [place, stageCase] of all.entries()) {
     const run = yield stageCase;
     const runs = place + 1;
     if (run.judged.verdict === "invalid") return { run: yield* shrink(run, shrinking), runs };
-    if (run.judged.verdict !== "valid" || runs === cases.length) return { run, runs };
+    const aimed = aimsCrashes && all.length < cases.length + aimedCrashesMax ? withAimedCrash(run.result) : null;
+    if (aimed !== null) all.splice(runs, 0, aimed);
+    if (run.judged.verdict !== "valid" || runs === all.length) return { run, runs };
   }
   throw new RangeError("A search needs at least one case.");
 }

@@ -106,14 +106,15 @@ export async function runStage(
 
 /** Only a run shows whether the program has threads, and whether they can be delayed. That decides the cases after the first. */
 function* searchAllCases(plan: StagePlan, cases: readonly StageCase[], shrinking: Shrinking): Search<SearchResult> {
-  const first = yield* search(cases.slice(0, 1), shrinking);
+  const isOwn = plan.schedule === undefined;
+  const first = yield* search(cases.slice(0, 1), shrinking, isOwn);
   const { result, judged } = first.run;
   const choices = { firstSeed: plan.firstSeed, nodeCount: plan.nodes?.length, canDelay: result.delays !== undefined };
-  const isAdapted = result.hasThreads === true && plan.schedule === undefined;
+  const isAdapted = result.hasThreads === true && isOwn;
   const others = isAdapted ? casesForThreads(plan.name, cases.slice(1), choices) : cases.slice(1);
   if (judged.verdict !== "valid" || others.length === 0) return first;
-  const { run, runs } = yield* search(others, shrinking);
-  return { run, runs: 1 + runs };
+  const { run, runs } = yield* search(others, shrinking, isOwn);
+  return { run, runs: first.runs + runs };
 }
 
 /** A run in real time takes many seconds, so a stage is brief there. */

@@ -5,11 +5,13 @@ import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import { checkReports } from "../../check/raft/check-reports.ts";
 import { basicStageNames } from "../plan/stage-names.ts";
+import type { StageCase } from "../plan/stage-schedule.ts";
 import { tryProgram } from "../run/run.fixture.ts";
 import { drawnCase, runInProcess, searchStage, stageSettings, tryCase } from "./in-process.ts";
 import { raftOf, type Style } from "./raft.fixture.ts";
 import { casesOfStage } from "./schedules/plots.ts";
 import { casesForThreads } from "./schedules/threads.ts";
+import { withAimedCrash } from "./unsaved.ts";
 
 const styles: readonly Style[] = [
   { timeoutMs: 5_000, reports: "whole log", dummy: "at 0", forwards: "as client" },
@@ -81,6 +83,42 @@ describe.each(styles)("a correct Raft with %j", (style) => {
       const run = { nodes, events: delayed(events, each.seed), calls, slack: slackOf(false), allowsCounting: false };
       expect(checkReports(run)?.violation?.problem, JSON.stringify(each)).toBeUndefined();
     }
+  });
+});
+
+describe("a change that is reported without a save", () => {
+  const schedule = "cut:C,write:A";
+  const stageCase = { stage: "restart", seed: 1, nodeCount: 3, schedule } as const;
+  const aimedCaseOf = (program: Program, each: StageCase = stageCase) =>
+    withAimedCrash(runInProcess(stageSettings(each, false), program));
+
+  test("leads to a further run, whose crash shows the loss", () => {
+    // It saves its log only with a new term or vote.
+    const program = changed(raftOf({}), ({ save }) => {
+      let saved = "";
+      return {
+        save(state) {
+          const summary = `${state.term} ${state.vote}`;
+          if (summary !== saved) save(state);
+          saved = summary;
+        },
+      };
+    });
+    expect(tryCase(program, stageCase)).toBeNull();
+    const aimed = aimedCaseOf(program);
+    expect(aimed?.schedule).toBe(`unsaved,${schedule}`);
+    expect(aimed && tryCase(program, aimed)?.property).toBe("the log survives a crash");
+    expect(aimedCaseOf(program, { ...stageCase, stage: "split" })).toBeNull();
+  });
+
+  test("is right if the messages wait for the save", () => {
+    const program = raftOf({ saveMs: 30 });
+    const aimed = casesOfStage("hostile", { isBrief: true }).map((each) => aimedCaseOf(program, each));
+    for (const each of aimed) expect(each && tryCase(program, each)?.problem, each?.schedule).toBeUndefined();
+  });
+
+  test("does not occur in a program that saves at once", () => {
+    for (const each of casesOfStage("hostile", { isBrief: true })) expect(aimedCaseOf(raftOf({}), each)).toBeNull();
   });
 });
 

@@ -61,6 +61,8 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     // Reads from a new leader, an old one, and a follower that is behind.
     [3, "write:A,cut:A,elect:B,read:B,write:B,read:A"],
     [3, "write:A,agree,cut:C,write:A,read:C,cut:BC,elect:B,read:B", 4],
+    // A deposed leader gets a second read, and then the confirmation of its first one.
+    [3, "write:A,late:A,read:A,cut:BC,elect:B,write:B,read:A,cut:AC,release", 1],
     // A longer log of an older term meets a shorter one.
     [3, "cut:A,writes:A,elect:B,agree,cut:AC,elect:C,agree", 8],
     // The old leader still sends, but receives nothing.
