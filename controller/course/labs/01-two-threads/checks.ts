@@ -30,9 +30,18 @@ type Order = {
   readonly times: number;
   /** The number of steps after which the first thread stops for good. Default: it does not stop. */
   readonly stop?: number;
+  /** How often the first thread adds 1 besides. Default: never. */
+  readonly lead?: number;
 };
 
 const plainOrder: Order = { switches: [], times: 1 };
+/** Thread 2 takes a few steps, and then thread 1 adds for long. */
+const fallingBehind = [1, 2, 3, 4].map((steps) => ({
+  switches: [0, steps],
+  times: 1,
+  lead: 1_100,
+  stop: 2_000 + steps,
+}));
 
 /** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. In larger cases they add again. */
 const smallOrdersCheck = caseCheck<Order>({
@@ -82,7 +91,7 @@ export const allOrdersCheck = withLongCases(smallOrdersCheck, [contention]);
 
 /** If one thread stops at any step and never continues, the other one must still finish. */
 export const nonBlockingCheck: Check = {
-  ...caseCheck<Required<Order>>({
+  ...caseCheck<Order & { readonly stop: number }>({
     noun: "order",
     list() {
       const drawn = Array.from({ length: stoppedOrders }, (_, at) => drawOrder(createRandom(at + 1)));
@@ -93,6 +102,7 @@ export const nonBlockingCheck: Check = {
       const isReached = steps.filter(({ thread }) => thread === 0).length === order.stop;
       const stop = order.stop + 1;
       if (isReached && stop < (order.times === 1 ? stepsMax : earlySteps)) all.push({ ...order, stop });
+      if (!isReached && order.switches === plainOrder.switches) all.push(...fallingBehind);
       return finding;
     },
     show: showOrder,
@@ -108,12 +118,12 @@ export const nonBlockingCheck: Check = {
  * @param isShown whether to record the learner's lines
  */
 function runThreads(learner: Learner, order: Order, isShown = false) {
-  const { switches, times, stop } = order;
+  const { switches, times, stop, lead = 0 } = order;
   beat();
   const process = new Process(learner, () => isShown);
   const takenMax = stepsMax * times;
   const threads = [
-    new RunningThread(0, times, stop ?? takenMax, process),
+    new RunningThread(0, times + lead, stop ?? takenMax, process),
     new RunningThread(1, times, takenMax, process),
   ];
   const steps: TakenStep[] = [];
@@ -183,8 +193,9 @@ function contend(learner: Learner, triesMax: number, isShown: (taken: number) =>
 }
 
 /** @param stuck the numbers of the threads that have not finished */
-function problemOf({ times, stop }: Order, stuck: readonly number[], counter: number): string | null {
-  if (stop !== undefined) return stuck.includes(2) ? "Thread 1 has stopped, and thread 2 never finishes." : null;
+function problemOf({ times, stop, lead }: Order, stuck: readonly number[], counter: number): string | null {
+  const fate = lead === undefined ? "never finishes" : `needs more than ${stepsMax} steps`;
+  if (stop !== undefined) return stuck.includes(2) ? `Thread 1 has stopped, and thread 2 ${fate}.` : null;
   const loss = `Both threads added 1${times === 1 ? "" : `, ${times} times each`}, but the counter is ${counter}.`;
   return stuckProblemOf(stuck) ?? (counter === 2 * times ? null : loss);
 }

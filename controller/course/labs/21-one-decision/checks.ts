@@ -63,6 +63,18 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
     return tryRun(learner, hostileStart(size, endsCalm), play, `found in the ${ordinal(fixed.length + seed + 1)} run`);
   }
 
+  /** Two nodes that can have the same ballot do so, and then compete. */
+  function tryCollision(learner: Learner): Failure | null {
+    const [start, random, requests] = [hostileStart(11, false), createRandom(1), requestsOf(learner)];
+    const askers = new Adversary(begin(learner, start), random, faults, requests).findCollision();
+    function play(run: FreeRun): void {
+      const adversary = new Adversary(run, random, faults, requests, askers);
+      for (const node of askers.filter((each, at) => each === askers[at + 1])) adversary.move(node, "asks", []);
+      for (const move of ["a prepares axb", "c prepares bcy", "a offers axb", "c offers bcy"]) adversary.play(move);
+    }
+    return tryRun(learner, start, play, "in a run in which two nodes send the same request");
+  }
+
   const hostile: Check = {
     search(learner) {
       let failure: Failure | null = null;
@@ -80,7 +92,9 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
   const shared = withRandomRuns(hostile, scenario);
   return {
     ...shared,
-    trySeed: (learner, seed) => shared.trySeed(learner, seed) ?? tryHostile(learner, seeds + seed, requestsOf(learner)),
+    trySeed: (learner, seed) =>
+      shared.trySeed(learner, seed) ??
+      (seed === 1 ? tryCollision(learner) : tryHostile(learner, seeds + seed, requestsOf(learner))),
     seeds: { ...shared.seeds, text: `${shared.seeds.text}, and in as many further hostile runs` },
   };
 }

@@ -70,6 +70,8 @@ export const plots = [
 
 /** A proposer may need several ballots to pass another one's. */
 const triesMax = 4;
+/** Enough for a round with two digits. */
+const collisionTriesMax = 12;
 const timeoutsPerTryMax = 20;
 const calmStepsMax = 5_000;
 
@@ -127,15 +129,14 @@ export class Adversary {
     },
   };
 
-  constructor(run: FreeRun, random: Random, faults: Faults, requests: Requests) {
+  /** @param rivals The nodes a and c. Default: any. */
+  constructor(run: FreeRun, random: Random, faults: Faults, requests: Requests, rivals: readonly string[] = []) {
     this.#run = run;
     this.#random = random;
     this.#faults = faults;
     this.#requests = requests;
     this.values = [...shuffled([..."ABC"], random), ..."DEFGH"];
-    // Ballots such as 10 * round + index collide for the first and the eleventh node.
-    const rivals = run.ids.length > 10 ? run.ids.filter((_, at) => at % 10 === 0) : [];
-    const ids = [...new Set([...shuffled(rivals, random), ...shuffled(run.ids, random)])];
+    const ids = [...new Set([...rivals, ...shuffled(run.ids, random)])];
     const wing = Math.floor((ids.length - 3) / 2);
     this.#roles = { a: ids.splice(0, 1), c: ids.splice(0, 1), x: ids.splice(0, wing), y: ids.splice(0, wing), b: ids };
   }
@@ -163,6 +164,25 @@ export class Adversary {
     const { dest } = this.#random.pick(alike);
     const letters = alike.filter((letter) => letter.dest === dest);
     this.#deliver(shuffled(letters, this.#random).slice(0, this.#random.pick([1, this.#run.ids.length])));
+  }
+
+  /**
+   * Lets the nodes ask in turn, until two send the same request. Returns each of these two, once for each of its requests.
+   * Ballots such as `10 * round + index` collide for a single pair of nodes, which chance would miss.
+   */
+  findCollision(): readonly string[] {
+    const askers = new Map<string, readonly string[]>();
+    for (let tries = 1; tries <= collisionTriesMax; tries += 1) {
+      for (const node of this.#run.ids) {
+        if (this.#wake(node) === undefined) return [];
+        const { body = {} } = this.#letters.findLast((letter) => this.#isRequest(letter))?.flight.message ?? {};
+        const request = JSON.stringify(Object.values(body).filter((value) => value !== node));
+        const [other = [], own] = [askers.get(request), Array.from({ length: tries }, () => node)];
+        if (other.some((each) => each !== node)) return [...other, ...own];
+        askers.set(request, own);
+      }
+    }
+    return [];
   }
 
   /** Whether a node has decided since its last start. */
