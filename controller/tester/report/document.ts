@@ -30,7 +30,7 @@ export function testDocument(reported: ReportedRun) {
     steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
     delays: judged.delays ?? [],
     stage: result.stage?.stageCase ?? null,
-    stages: reported.stages,
+    stages: reported.stages ?? null,
     seed,
     runs,
     series: series === undefined ? null : { runs: series.of, firstSeed: series.firstSeed, virtualUs: series.virtualUs },
