@@ -11,8 +11,9 @@ import {
   symlinkSync,
   utimesSync,
 } from "node:fs";
-import { join, relative, sep } from "node:path";
-import { orElse, removePath } from "../../../../base/file-system.ts";
+import { basename, join, relative, sep } from "node:path";
+import { errorCode } from "../../../../../device/errors.ts";
+import { entriesIn, orElse, realPath, removePath } from "../../../../base/file-system.ts";
 import { bytecodeFolder, type Entry, type Folder, type Link } from "./project-listing.ts";
 import type { ProjectSnapshot } from "./project-snapshot.ts";
 
@@ -21,6 +22,8 @@ export type Change = { readonly path: string; readonly entry: Entry | undefined 
 
 /** Where links to files are not allowed, as on Windows, a file up to this size is copied instead, and a larger one left out. */
 const unlinkedBytesMax = 1 << 20;
+/** The errors of a file system without any links, such as FAT. There, only the project's folders and packages are copied. */
+const lacksLinks = new Set(["ENOTSUP", "ENOSYS", "EPERM"]);
 
 /** The copy has the same absolute paths as the user's files, below a folder of its own. */
 export class ProjectCopy {
@@ -114,9 +117,21 @@ export class ProjectCopy {
       // Windows lets every user make a junction, but only to a folder.
       symlinkSync(this.targetOf(link), path, stats?.isDirectory() === true ? "junction" : "file");
     } catch (error) {
-      if (stats?.isDirectory() === true) throw error;
-      if (stats?.isFile() === true && (stats.size <= unlinkedBytesMax || path.startsWith(this.top + sep)))
+      const isOfProject = path.startsWith(this.top + sep);
+      if (stats?.isDirectory() === true) {
+        if (!lacksLinks.has(errorCode(error))) throw error;
+        if (isOfProject || basename(path) === "node_modules") copyFolder(realPath(original), path);
+      } else if (stats?.isFile() === true && (isOfProject || stats.size <= unlinkedBytesMax))
         orElse(() => copyFileSync(original, path), undefined);
     }
+  }
+}
+
+/** Leaves out links. Not `cpSync`, which crashes in Node 22 for Windows if a path has a letter such as "é". */
+function copyFolder(original: string, copy: string): void {
+  for (const { path, stats } of entriesIn(original)) {
+    const target = join(copy, relative(original, path));
+    if (stats.isDirectory()) mkdirSync(target);
+    else if (stats.isFile()) copyFileSync(path, target);
   }
 }
