@@ -1,6 +1,6 @@
 /**
- * Checks the committed log against what the clients of `lin-kv` saw. No two of their writes and swaps have the same new
- * value, so an entry names its request even if nodes forward it under another name or number.
+ * Checks the committed log against what the clients of `lin-kv` saw. No two of their writes and swaps are the same,
+ * so an entry names its request even if nodes forward it under another name or number.
  */
 
 import { groupBy } from "../../../device/lists.ts";

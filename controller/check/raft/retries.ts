@@ -41,8 +41,9 @@ export function checkRetries(committed: readonly Entry[], calls: readonly Call[]
     else if (before === undefined && call.answer?.["code"] === errorCodes.preconditionFailed)
       note(call, "at its first entry it found no such key", entries);
     if (!succeeds) continue;
-    keys.set(key, { value: valueText(type === "write" ? value : to), entries });
-    if (before == null || before.entries.length === 1) continue;
+    const after = valueText(type === "write" ? value : to);
+    keys.set(key, { value: after, entries });
+    if (before == null || before.entries.length === 1 || before.value === after) continue;
     const reads = calls.filter(({ request, answer }) => answer?.type === "read_ok" && request["key"] === key);
     const stale = reads.find((read) => read.invokedAtUs > endOf(call) && answerText(read) === before.value);
     if (stale !== undefined) note(stale, `entry ${entries[0]?.index} had replaced that value`, before.entries);

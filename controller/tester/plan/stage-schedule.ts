@@ -51,6 +51,7 @@ const laterVerbs = {
  * - `crash:AB`, `start:AB`: crashes or restarts `A` and `B`.
  * - `writes:A`: sends `A` twelve writes.
  * - `swaps:A`: sends `A` compare-and-swaps that reveal skipped or repeated entries.
+ * - `rewrite:A`: sends `A` a write of the value that the last `cas` has stored, which may seem to change nothing.
  * - `late:A`, `slow:A`: holds back the messages to `A`, or from `A`.
  * - `repeat:A`, `replay:A`: redelivers old messages to `A`. `replay` shuffles them, and includes lost ones.
  * - `audit:AB`: tries to make `A` and `B` each lead, and reads every key there.
@@ -63,6 +64,7 @@ const verbsWithNodes = [
   "read",
   "cas",
   "swaps",
+  "rewrite",
   "cut",
   "mute",
   "deaf",
@@ -82,6 +84,7 @@ const verbsWithNodes = [
  * - `calm`, `agree`: waits until the majority follows one leader, or commits a new write.
  * - `wait`: waits two election timeouts.
  * - `noise`: drops, delays or duplicates some messages.
+ * - `drop`: drops the first message of each kind from each node to each other one.
  * - `busy`: delays goroutines until the schedule ends.
  * - `heal`: ends all network faults.
  * - `load`: sends twelve random requests to the cluster.
@@ -101,6 +104,7 @@ const verbsAlone = [
   "release",
   "rivals",
   "noise",
+  "drop",
   "twice",
   "reorder",
   "busy",

@@ -224,6 +224,9 @@ export class StageDirector implements Director {
       case "swaps":
         for (const node of nodes) yield* clients.swaps(node);
         return;
+      case "rewrite":
+        for (const node of nodes) yield* clients.rewrite(node);
+        return;
       case "load":
         return yield* clients.load(this.#cast);
       case "cut":
@@ -238,6 +241,9 @@ export class StageDirector implements Director {
       case "noise":
         network.noiseUs = view.timeoutUs;
         return faults.begin("Some messages are lost, late or repeated from now on.");
+      case "drop":
+        network.dropFirsts();
+        return faults.begin("From now on, the first message of each kind between two nodes is lost.");
       case "twice":
         network.isDoubling = true;
         return faults.begin("Every message arrives twice from now on.");

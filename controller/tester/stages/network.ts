@@ -34,6 +34,8 @@ export class StageNetwork {
   #held: Flight[] = [];
   /** `null` unless messages overtake each other. */
   #reordering: Reordering | null = null;
+  /** The kinds of message of which one was dropped, with sender and receiver. `null` unless first ones are dropped. */
+  #dropped: Set<string> | null = null;
   /** The messages that may be repeated. */
   readonly #sent: Flight[] = [];
 
@@ -45,7 +47,7 @@ export class StageNetwork {
 
   /** Whether a fault is active with which even a correct Raft may make no progress. */
   get isDisturbed(): boolean {
-    if (this.noiseUs !== null || this.#reordering !== null) return true;
+    if (this.noiseUs !== null || this.#reordering !== null || this.#dropped !== null) return true;
     if (this.#holding.slow.size > 0 && this.majority().some((node) => this.#holding.slow.has(node))) return true;
     return this.#holding.late.size + this.#oneWay.mute.size + this.#oneWay.deaf.size > 0;
   }
@@ -91,11 +93,17 @@ export class StageNetwork {
     this.#reordering ??= new Reordering(this.#random, view);
   }
 
+  /** Drops the first message of each kind until `heal`, and so finds what a node sends only once. */
+  dropFirsts(): void {
+    this.#dropped = new Set();
+  }
+
   /** Ends all faults. */
   heal(): void {
     for (const each of [this.#groups, this.#oneWay.mute, this.#oneWay.deaf]) each.clear();
     this.isDoubling = false;
     this.noiseUs = null;
+    this.#dropped = null;
     this.#setCables();
     this.#held.push(...(this.#reordering?.held ?? []));
     this.#reordering = null;
@@ -133,7 +141,7 @@ export class StageNetwork {
     const mayRepeat = isFromLeader || !/key/i.test(JSON.stringify(flight.message.body));
     if (mayRepeat) this.#sent.push(flight);
     if (this.#holding.late.has(flight.message.dest) || this.#holding.slow.has(flight.by)) this.#held.push(flight);
-    else if (this.loses?.(flight) || (noiseUs !== null && random.chance(15, 100))) flight.lost = "noise";
+    else if (this.#isLost(flight)) flight.lost = "noise";
     else {
       const isTwice = mayRepeat && (this.isDoubling || (noiseUs !== null && random.chance(15, 100)));
       for (const each of isTwice ? [flight, world.depart(flight.message, flight.by)] : [flight]) {
@@ -141,6 +149,17 @@ export class StageNetwork {
         else world.soon(random.between(0, noiseUs), () => world.travel(each));
       }
     }
+  }
+
+  #isLost(flight: Flight): boolean {
+    if (this.loses?.(flight) || (this.noiseUs !== null && this.#random.chance(15, 100))) return true;
+    if (this.#dropped === null) return false;
+    const { dest, body } = flight.message;
+    // One type of message may carry either entries or a snapshot.
+    const kind = JSON.stringify([flight.by, dest, body.type, Object.keys(body).sort()]);
+    const isFirst = !this.#dropped.has(kind);
+    this.#dropped.add(kind);
+    return isFirst;
   }
 
   #travel(flight: Flight): void {

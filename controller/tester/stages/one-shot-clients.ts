@@ -40,10 +40,12 @@ export class OneShotClients {
   losesAnswers = false;
   readonly #scene: StageContext;
   readonly #parts: OneShotParts;
-  /** The last value that a client has tried to store. No two are the same. */
+  /** The last new value that a client has tried to store. */
   #value: number;
   /** The last value of key 2 that was acknowledged in time; `null` before the first. */
   #swapped: number | null = null;
+  /** The new value of the last `cas` on key 1, unless it was rewritten. */
+  #rewritable: number | null = null;
 
   constructor(scene: StageContext, parts: OneShotParts) {
     this.#scene = scene;
@@ -82,6 +84,13 @@ export class OneShotClients {
     );
     yield* this.#await([node], requests);
     if (requests.at(-1)?.call?.answer?.type?.endsWith("_ok")) this.#swapped = to;
+  }
+
+  /** Writes the value of the last `cas` again. It does so only once, since the checker knows a request by its content. */
+  *rewrite(node: string): Waiting {
+    const value = this.#rewritable;
+    this.#rewritable = null;
+    if (value !== null) yield* this.#await([node], [this.#askNoted(node, { type: "write", key: 1, value })]);
   }
 
   /** Sends random requests within an election timeout, half of them to the leader. */
@@ -130,7 +139,9 @@ export class OneShotClients {
     if (type === "read") return { type, key };
     // No value is negative, so that nodes may use unsigned numbers.
     this.#value = Math.max(this.#value + 1, type === "cas" ? 1 : 0);
-    return type === "write" ? { type, key, value: this.#value } : { type, key, from: this.#value - 1, to: this.#value };
+    if (type === "write") return { type, key, value: this.#value };
+    this.#rewritable = this.#value;
+    return { type, key, from: this.#value - 1, to: this.#value };
   }
 
   /** Waits for answers. If a fault may prevent them, waits only until the nodes have had time to send their entries. */

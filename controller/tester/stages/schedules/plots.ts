@@ -24,6 +24,8 @@ const usualPhrases = 8;
 const promoteC = "crash:B,agree,crash:A,start:B,elect:C";
 /** A write, a swap that fails and one that succeeds, whose clients will retry. */
 const loseThree = "swaps:A,lose,write:A,lose,swaps:A,write:A";
+/** Before these, a swap that finds no key: a session must keep which error it was. */
+const loseFour = `lose,cas:A,${loseThree}`;
 /** `A` returns with an entry that was replaced, with or without its commit index. A new leader must search for the conflict. */
 const divergences = ["B", "AB"].map(
   (restarted) => `cut:A,write:A,elect:B,agree,crash:${restarted},start:${restarted},agree,heal`,
@@ -63,6 +65,8 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     [3, "write:A,agree,cut:C,write:A,read:C,cut:BC,elect:B,read:B", 4],
     // A deposed leader gets a second read, and then the confirmation of its first one.
     [3, "write:A,late:A,read:A,cut:BC,elect:B,write:B,read:A,cut:AC,release", 1],
+    // A deposed leader is asked to write the value that it already has.
+    [3, "write:A,cas:A,cut:A,elect:B,write:B,rewrite:A,read:B", 1],
     // A longer log of an older term meets a shorter one.
     [3, "cut:A,writes:A,elect:B,agree,cut:AC,elect:C,agree", 8],
     // The old leader still sends, but receives nothing.
@@ -85,6 +89,8 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     [3, "cut:C,write:A,cut:B,crash:AB,start:AB,wait"],
     // A follower gets a new term without a vote, and replaces an entry.
     [3, "cut:A,write:A,elect:B,write:B,cut:AB,agree,cut:A,crash:A,start:A,wait"],
+    // The same, with a restart in between.
+    [3, "cut:A,write:A,elect:B,cut:AB,wait,crash:A,start:A,wait,write:B", 1],
     [5, "load,crash:AB,elect:C,load,start:AB,crash:CD,elect:A,load"],
     // The request of a rival reaches voters that have restarted.
     [5, "cut:A,rivals,elect:B,crash:CDE,start:CDE,repeat:CDE", 4],
@@ -112,6 +118,7 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     [5, "write:A,lose,write:B,resend:ABC,write:A,noise,load,retry,heal,elect:A,stale:AB,read:A"],
     // The copy of an earlier read arrives between two copies of a write.
     [3, "lose,read:A,retry,lose,write:A,write:A,stale:A,retry,read:A", 1],
+    [3, "lose,read:A,retry,late:A,lose,write:A,write:A,stale:A,resend:A,release,retry,read:A", 1],
     // A session outlasts those of many other clients.
     [3, `lose,write:A,${"writes:A,".repeat(9)}retry,read:A`, 1],
     // The numbers of a client's requests have a gap.
@@ -135,18 +142,21 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
   snapshot: [
     [3, "fill,small,fill,fill,small", 1],
     [3, "swaps:A,write:A,snap,wait,crash:ABC,start:ABC,elect:A,read:A,swaps:A,snap"],
-    [3, `${loseThree},fill,wait,crash:ABC,start:ABC,elect:A,retry,read:A,fill`],
-    [3, `crash:C,${loseThree},fill,fill,start:C,small,${promoteC},retry,read:C,swaps:C,fill`],
+    [3, `${loseFour},fill,wait,crash:ABC,start:ABC,elect:A,retry,read:A,fill`],
+    [3, `crash:C,${loseFour},fill,fill,start:C,small,${promoteC},retry,read:C,swaps:C,fill`],
     // Later entries must not change a snapshot that was taken.
     [3, `snap,${loseThree},agree,crash:ABC,start:ABC,elect:A,retry,read:A,swaps:A`, 1],
     // A snapshot has later values and sessions than the follower's own.
     [3, `write:A,fill,wait,crash:C,${loseThree},fill,start:C,agree,${promoteC},retry,read:C`, 1],
+    // A snapshot is lost, and so is its result, when no newer one will follow.
+    [3, "crash:C,fill,drop,start:C,wait,wait", 1],
     // An installed snapshot is loaded, and passed on.
     [3, `crash:C,${loseThree},fill,snap,start:C,wait,crash:C,start:C,${promoteC},retry,read:C,fill`],
     [3, "crash:C,snap,snap,start:C,wait,crash:ABC,start:C,wait"],
     [5, `crash:DE,${loseThree},fill,snap,start:D,wait,crash:ABC,start:BE,elect:D,retry,read:D,fill`],
-    // A snapshot meets a longer log that conflicts, and one that matches.
+    // A snapshot meets a longer log that conflicts, with older terms or newer ones, and a log that matches.
     [3, `elect:C,cut:C,tail:C,elect:A,snap,heal,agree,${promoteC},snap`],
+    [3, "cut:A,tail:A,elect:B,cut:B,tail:B,tail:B,cut:AC,elect:A,agree,heal,agree", 1],
     [3, "write:A,mute:C,fill,writes:A,writes:A,tail:A,heal", 3],
     // The log matches at the snapshot's end, and conflicts after it. A burst makes followers take their snapshots later.
     ...["writes:A,writes:A", "snap,writes:A", "fill"].map(
@@ -174,6 +184,10 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     ),
   ],
 };
+
+/** `A` loses an entry that it believes no other node has, but `B` commits it. Only in `hostile` does its client wait that long. */
+const unconfirmedCopy =
+  "cut:AB,deaf:A,write:A,crash:B,heal,cut:CDE,elect:C,cut:AC,write:C,cut:BDE,start:B,elect:B,agree";
 
 /** What random schedules consist of. `?` is any node, `<` a minority and `>` a majority. */
 const phrases: Readonly<Record<AimedStage, readonly string[]>> = {
@@ -224,7 +238,9 @@ export function casesOfStage(
     );
   if (stage === "hostile") {
     const drawn = draw(isBrief ? hostileRuns.brief : hostileRuns.usual + disorderRuns.hostile, hostileCase);
-    return drawn.map((each, run) => (run < hostileRuns.usual ? each : withDisorder(each)));
+    const aimed = { stage, seed: firstSeed, nodeCount: nodeCount ?? 5, schedule: unconfirmedCopy };
+    const all = drawn.map((each, run) => (run < hostileRuns.usual ? each : withDisorder(each)));
+    return isBrief ? all : [...all, aimed];
   }
   const rounds = isBrief ? 1 : Math.max(...plots[stage].map(([, , seeds = usualSeeds]) => seeds));
   const aimed = Array.from({ length: rounds }, (_, round) =>
