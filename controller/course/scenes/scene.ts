@@ -161,8 +161,13 @@ export class RaftScene {
 /** An upper bound: boards that converge need far fewer rounds of messages. */
 const roundsMax = 100;
 
+/** Logs in a short notation: a word for each board, and a digit for the term of each entry. */
+export function logsOf(text: string): Logs {
+  return text.split(" ").map((word) => [...word].map(Number));
+}
+
 /** The logs in part (b) of Figure 8 of the paper. */
-export const figure8Logs: Logs = [[1, 2], [1, 2], [1], [1], [1, 3]];
+export const figure8Logs = logsOf("12 12 1 1 13");
 
 /** Returns the problem that `action` finds. With broken rules, Raft itself may throw, which also counts. */
 export function play(learner: Learner, scene: RaftScene, action: () => string | null): string | null {

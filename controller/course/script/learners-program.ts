@@ -25,6 +25,14 @@ export function learnersProgram(learner: Learner, start: Program, isShown = fals
   return Object.assign(program, { start: (given: NodeStart) => startWatched(learner, program, given) });
 }
 
+/** A handler that confirms each request, whatever `handle` returns. */
+export function confirming(handle: Handlers[string] | undefined): Handlers[string] {
+  return (body, request) => {
+    handle?.(body, request);
+    return {};
+  };
+}
+
 /** Checks what a learner's function has returned, and what its handlers do. `needed` are the handlers that must exist. */
 export function handlersFrom(returned: unknown, needed: readonly string[]): Handlers {
   if (typeof returned !== "object" || returned === null) {

@@ -53,7 +53,11 @@ checks:
       - n1 takes the snapshot, and goes on. When are the items read?
       - "A large snapshot is sent in parts, while the bank stays open. So `snapshot` must return what is true now, whatever happens later."
       - "A `Map`, its `entries()` and a generator show the present state when they are read. A list that you make at once, with `[...balances]`, stays as it is."
-    mistakes: {}
+    mistakes:
+      reuses-its-list:
+        when: takes another snapshot
+        hint: |
+          The first snapshot was still unread when n1 took the second one. Does each snapshot get a list of its own?
 
 mistakes:
   unusual-name:

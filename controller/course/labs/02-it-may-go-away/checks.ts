@@ -11,7 +11,7 @@ import { type LongCase, sizesUpTo } from "../../scenes/long-case.ts";
 import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
-import { handlersFrom, learnersProgram } from "../../script/learners-program.ts";
+import { confirming, handlersFrom, learnersProgram } from "../../script/learners-program.ts";
 
 const ids = ["phone", "shop"];
 const cable = cableBetween("phone", "shop");
@@ -97,7 +97,7 @@ function ordersInCut(restarts: boolean): LongCase {
   };
 }
 
-/** A copy of the first order arrives when a shop with a bounded memory has forgotten it. */
+/** More orders overtake the first one than a shop with a bounded memory can note. Much later, a copy of it arrives. */
 function oldCopy(restarts: boolean): LongCase {
   return {
     sizes: sizesUpTo(1_100),
@@ -110,9 +110,9 @@ function oldCopy(restarts: boolean): LongCase {
         if (number === 1 + later) run.passYear();
         run.send("phone", { type: "tap", number });
         // In groups, because a phone that keeps repeating all its orders would otherwise never be quiet.
-        const isInGroup = number > 12 && number < later && number % 50 !== 0;
+        const isInGroup = later > 12 && number < later && number % 300 !== 0;
         if (isInGroup || waitForTotal(run, number)) continue;
-        return run.finding(judge, [`phone takes ${count(number, "order")}, one after the other.`]);
+        return run.finding(judge, [`phone takes ${count(number, "order")}. The first one is late.`]);
       }
       if (restarts) run.restart("shop");
       run.release();
@@ -256,15 +256,11 @@ function startNode(learner: Learner, node: Node): Handlers {
   if (node.id === "shop") return handlersFrom(start(node), ["read"]);
   const handlers = handlersFrom(start(node), ["tap"]);
   let order = 0;
-  return {
-    ...handlers,
-    read: () => ({ order }),
-    tap: (body, request) => {
-      order = body["number"];
-      handlers["tap"]?.(body, request);
-      return {};
-    },
-  };
+  const tap = confirming((body, request) => {
+    order = body["number"];
+    handlers["tap"]?.(body, request);
+  });
+  return { ...handlers, read: () => ({ order }), tap };
 }
 
 function judge(run: SmallRun): string | null {

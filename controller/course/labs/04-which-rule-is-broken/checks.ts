@@ -9,7 +9,7 @@ import { Caller } from "../../scenes/caller.ts";
 import { findingOf } from "../../scenes/cases.ts";
 import type { LongCase } from "../../scenes/long-case.ts";
 import { readBoolean } from "../../scenes/results.ts";
-import { boardsOf, figure8Logs, type Logs, play, RaftScene } from "../../scenes/scene.ts";
+import { boardsOf, figure8Logs, type Logs, logsOf, play, RaftScene } from "../../scenes/scene.ts";
 import { type PlayScene, sceneCheck } from "../../scenes/scene-check.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
@@ -77,7 +77,7 @@ const scenarios = [
     scene.campaign("n5");
     scene.settle();
   }),
-  scenario([[1, 2], [1], [1, 3]], (scene) => {
+  scenario(logsOf("12 1 13"), (scene) => {
     scene.campaign("n1");
     scene.settle();
   }),
@@ -88,7 +88,7 @@ const elections = [...votes.singleLeaderElections, ...votes.completeLogElections
 /** A new leader repairs a log that has a conflicting entry. */
 const usualRun: Omit<Play, "seed"> = {
   ids: boardsOf(3),
-  given: [[1, 3], [1], [1, 2]],
+  given: logsOf("13 1 12"),
   moves: [requestTo("n1", { type: "campaign" }), { kind: "run" }],
 };
 

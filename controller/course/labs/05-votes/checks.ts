@@ -11,7 +11,7 @@ import { Caller } from "../../scenes/caller.ts";
 import { findingOf } from "../../scenes/cases.ts";
 import type { LongCase } from "../../scenes/long-case.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
-import { boardsOf, type Logs, play, RaftScene, startElection, termsOf } from "../../scenes/scene.ts";
+import { boardsOf, type Logs, logsOf, play, RaftScene, startElection, termsOf } from "../../scenes/scene.ts";
 import { type PlayScene, sceneCheck } from "../../scenes/scene-check.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
@@ -51,7 +51,7 @@ export function voteCheck(elections: readonly Election[], isComplete: boolean): 
 /** Two candidates compete for the vote of a node that lacks an entry. */
 const usualElection: Omit<Play, "seed"> = {
   ids: boardsOf(3),
-  given: [[1, 1], [1, 1], [1]],
+  given: logsOf("11 11 1"),
   moves: [...boardsOf(2).map((id) => requestTo(id, { type: "campaign" })), { kind: "run" }],
 };
 
@@ -136,28 +136,12 @@ export const singleLeaderElections: readonly Election[] = [3, 4, 5, 6].flatMap((
 
 /** Elections after a majority has stored some entries. A leader that lacks them would overwrite committed data. */
 export const completeLogElections: readonly Election[] = [
-  { logs: [[1, 1], [1, 1], [1]], candidates: ["n3"], winner: null },
-  { logs: [[1, 1], [1, 1], null], candidates: ["n1"], winner: "n1" },
-  { logs: [[1, 1], [1], null], candidates: ["n1"], winner: "n1" },
-  {
-    logs: [
-      [1, 1, 1],
-      [1, 2],
-      [1, 2],
-    ],
-    candidates: ["n1"],
-    winner: null,
-  },
-  { logs: [[1, 1, 1], [1, 2], null], candidates: ["n2"], winner: "n2" },
-  {
-    logs: [
-      [1, 2],
-      [1, 2, 2],
-      [1, 2, 2],
-    ],
-    candidates: ["n1"],
-    winner: null,
-  },
+  { logs: logsOf("11 11 1"), candidates: ["n3"], winner: null },
+  { logs: [...logsOf("11 11"), null], candidates: ["n1"], winner: "n1" },
+  { logs: [...logsOf("11 1"), null], candidates: ["n1"], winner: "n1" },
+  { logs: logsOf("111 12 12"), candidates: ["n1"], winner: null },
+  { logs: [...logsOf("111 12"), null], candidates: ["n2"], winner: "n2" },
+  { logs: logsOf("12 122 122"), candidates: ["n1"], winner: null },
 ];
 
 /** Reads the result of `majorityOf`. */

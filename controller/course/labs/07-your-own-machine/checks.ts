@@ -1,6 +1,6 @@
 /** Checks for a state machine: boards that apply the same commands must end in the same state, even via a snapshot. */
 
-import { count, grouped, shortened } from "../../../base/words.ts";
+import { count, grouped, listed, shortened } from "../../../base/words.ts";
 import { type FigureEvent, pictured } from "../../../experiment/report/figure.ts";
 import type { Check, Sentence } from "../../check.ts";
 import { beat } from "../../judge/pulse.ts";
@@ -76,20 +76,14 @@ function casesOf(start: Start): readonly BankCase[] {
 }
 
 /** So many payments that receipts of six digits, drawn from a hash or a seeded generator, repeat. */
-const manyPayments = depositsInTurn(["Ada"], 11_000, (times) => `Ada deposits 10, ${times} in a row.`);
+const manyPayments = depositsInTurn(["Ada"], 11_000);
 
 /** Receipts repeat if they join a name and a count or an index without a separator: "11" and 11, but also "111" and 1. */
-const similarAccounts = depositsInTurn(
-  ["111", "11", "1"],
-  400,
-  (times) => `The accounts "111", "11" and "1" get a deposit of 10 in turn, ${times} in all.`,
-);
+const similarAccounts = depositsInTurn(["111", "11", "1"], 400);
 
-function depositsInTurn(
-  accounts: readonly string[],
-  deposits: number,
-  sentenceOf: (times: string) => string,
-): LongCase {
+function depositsInTurn(accounts: readonly string[], deposits: number): LongCase {
+  const [names, order] = [listed(accounts.map(nameOf)), accounts.length === 1 ? "in a row" : "in turn"];
+  const storyOf = (applied: number) => [`A deposit of 10 goes to ${names}, ${count(applied, "time")} ${order}.`];
   return {
     sizes: [deposits],
     run(learner) {
@@ -97,7 +91,7 @@ function depositsInTurn(
         account: accounts[at % accounts.length] ?? "",
         amount: 10,
       }));
-      return runLong(learner, "empty", paid, deposits, new Bank(), (applied) => [sentenceOf(count(applied, "time"))]);
+      return runLong(learner, "empty", paid, deposits, new Bank(), storyOf);
     },
   };
 }
@@ -156,12 +150,14 @@ function runLong(
     const problem = bank?.problemOf(payment, first) ?? null;
     if (problem !== null) return findingOf(problem, storyOf(place + 1));
   }
+  const meanwhile = start === "late snapshot" ? ["n1 takes another snapshot, before n2 has read the first one."] : [];
+  if (meanwhile.length > 0) first.snapshot();
   second.restore(snapshot);
   for (const [place, payment] of [...paid.entries()].slice(before)) {
     const answer = textOf(second.apply(payment, place + 1));
     if (answer === answers[place]) continue;
     const last = `${deedOf(payment)}. n1 answers: ${answers[place]}. n2 answers: ${answer}.`;
-    return findingOf(differs, [...storyOf(paid.length), last]);
+    return findingOf(differs, [...storyOf(paid.length), ...meanwhile, last]);
   }
   return null;
 }

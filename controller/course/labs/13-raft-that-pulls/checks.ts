@@ -7,7 +7,7 @@ import { sceneRules, withResultsShown } from "../../play/scene-rules.ts";
 import { Caller } from "../../scenes/caller.ts";
 import { type Finding, findingOf } from "../../scenes/cases.ts";
 import { numberReader, readBoolean } from "../../scenes/results.ts";
-import { boardsOf, figure8Logs, type Logs, play } from "../../scenes/scene.ts";
+import { boardsOf, figure8Logs, type Logs, logsOf, play } from "../../scenes/scene.ts";
 import { type PlayScene, sceneCheck } from "../../scenes/scene-check.ts";
 import type { Learner } from "../../script/learner.ts";
 import type { Play } from "../../trace/play.ts";
@@ -50,13 +50,7 @@ const scenarios: readonly Scenario[] = [
     scene.note("The entry is on the disk of n1.");
   }),
   // n2 has entries of an earlier leader: as many as n1, or more.
-  withTwoBoards([[1], [1, 1], [1]]),
-  withTwoBoards([[1], [1, 1, 1], [1]]),
-  withTwoBoards([
-    [1, 2],
-    [1, 1, 1],
-    [1, 2],
-  ]),
+  ...["1 11 1", "1 111 1", "12 111 12"].map((text) => withTwoBoards(logsOf(text))),
   withTwoBoards([[1, 1, 1], [], [1, 1, 1]]),
 ];
 

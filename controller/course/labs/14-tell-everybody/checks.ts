@@ -12,7 +12,7 @@ import { type LongCase, sizesUpTo, withUnusualTexts } from "../../scenes/long-ca
 import { boardsOf } from "../../scenes/scene.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner } from "../../script/learner.ts";
-import { handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
+import { confirming, handlersFrom, learnersProgram, withHidden } from "../../script/learners-program.ts";
 import type { Scenario } from "../../search/scenario.ts";
 import { BroadcastRun, broadcastJudge, broadcastsOf } from "./broadcast-cases.ts";
 import { broadcastNarrator } from "./broadcast-narrator.ts";
@@ -183,11 +183,7 @@ function programOf(learner: Learner, isShown: boolean): Program {
 function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
   const { deliver, read } = createDelivery(learner, isShown);
   const handlers = handlersFrom(functionOf<CreateHandlers>(learner, "default")(node, deliver), ["broadcast"]);
-  const broadcast: Handlers[string] = (body, request) => {
-    handlers["broadcast"]?.(body, request);
-    return {};
-  };
-  return withHidden({ ...handlers, broadcast }, "read", read);
+  return withHidden({ ...handlers, broadcast: confirming(handlers["broadcast"]) }, "read", read);
 }
 
 /** Each sender has a message of its own. All are sent at once. */

@@ -15,7 +15,7 @@ import { type LongCase, sizesUpTo, withLongCases, withUnusualTexts } from "../..
 import { boardsOf } from "../../scenes/scene.ts";
 import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
-import { learnersProgram } from "../../script/learners-program.ts";
+import { confirming, learnersProgram } from "../../script/learners-program.ts";
 import { withRandomRuns } from "../../search/random-runs.ts";
 import type { Scenario } from "../../search/scenario.ts";
 import type { Letter } from "../../types.ts";
@@ -119,12 +119,12 @@ type Utterance = readonly [node: string, answers?: number];
 
 const talk = ["Lunch?", "Yes!", "Where?", "Here.", "When?", "Now."];
 
-function talkOf(utterances: readonly Utterance[]): SmallCase {
+function talkOf(utterances: readonly Utterance[], nodes = 3): SmallCase {
   const requests = utterances.map(([node, answers], place): ClientRequest => {
     const when = ({ messages = [] }: Body) => answers === undefined || messages.includes(talk[answers]);
     return { node, body: { type: "broadcast", message: talk[place] }, when };
   });
-  return { ...broadcastsOf(3, requests), surprises: ["late"] };
+  return { ...broadcastsOf(nodes, requests), surprises: ["late"] };
 }
 
 /** Nodes do not die here, so a message that is never delivered is a mistake. */
@@ -139,6 +139,7 @@ export const causalCheck = surpriseCheck({
     { ...talkOf([["n1"], ["n1", 0], ["n2", 1], ["n1", 2]]), surprisesMax: 3 },
     { ...talkOf([["n1"], ["n2", 0], ["n1", 1]]), reversesLate: true, surprisesMax: 3 },
     { ...talkOf([["n1"], ["n3"], ["n2", 1], ["n1", 2]]), surprisesMax: 2 },
+    { ...talkOf([["n1"], ["n2"], ["n3"], ["n4"], ["n5"], ["n6", 4]], 6), surprisesMax: 1 },
   ],
   longCases: [
     longTalk("in reverse order"),
@@ -220,9 +221,6 @@ function startCausal(learner: Learner, node: Node, isShown: boolean): Handlers {
   return {
     read,
     letter: ({ message }, { src }) => void order.receive(message, src),
-    broadcast: ({ message }) => {
-      order.broadcast(message);
-      return {};
-    },
+    broadcast: confirming(({ message }) => order.broadcast(message)),
   };
 }

@@ -17,8 +17,7 @@ import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../s
 import { learnersProgram, withLine } from "../../script/learners-program.ts";
 import type { Copies, Copy, Register } from "../../types.ts";
 import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
-import { registerLooks } from "./register-looks.ts";
-import { registerNarrator } from "./register-narrator.ts";
+import { registerLooks, registerNarrator } from "./register-looks.ts";
 
 const key = "x";
 
@@ -142,45 +141,40 @@ type Step = {
   readonly stores: readonly string[];
 };
 
-const step = (request: ClientRequest, asks = ["n1", "n2"], stores = asks): Step => ({ ...request, asks, stores });
-const stuckAt = (id: string, request: ClientRequest) => step(request, ["n1", "n2"], [id]);
-const readWithoutN1 = step(read("n3"), ["n2", "n3"]);
-const writeAndRead = (node: string, value: string) => [step(write(node, value)), step(read("n2"))];
-const stuckRead = stuckAt("n1", read("n2"));
-
-/** Schedules for code that skips a `store`, or mixes up two requests. */
-const scripts: readonly (readonly Step[])[] = [
-  // Reads overlap at one node.
-  [
-    stuckRead,
-    stuckAt("n1", write("n1", "A")),
-    stuckRead,
-    stuckRead,
-    { ...step(read("n2")), body: null },
-    readWithoutN1,
-  ],
-  // Two copies have the same number.
-  [
-    stuckAt("n3", write("n3", "B")),
-    step(write("n2", "A")),
-    step(read("n1")),
-    step(read("n1"), ["n1", "n3"], ["n1", "n2"]),
-    step(read("n2")),
-  ],
-  // Two copies have the same value.
-  [...writeAndRead("n1", ""), step(write("n3", "B")), stuckAt("n1", write("n1", "")), step(read("n2")), readWithoutN1],
-  [stuckAt("n1", write("n1", "A")), step(write("n2", "A")), readWithoutN1],
+/**
+ * Schedules for code that skips a `store`, or mixes up two requests. `n1 write:A 12 1` writes "A" at n1. Its `newest` can reach
+ * n1 and n2, and its `store` only n1. With `resume`, the node's oldest request goes on.
+ */
+const scripts = [
+  // Reads overlap at one node, and one of them finds a newer copy.
+  "n2 read 12 1, n1 write:A 12 1, n2 read 12 1, n2 read 12 1, n2 resume 12 12, n3 read 23 23",
+  "n2 read 12 1, n1 write:A 12 1, n2 read 12 1, n2 read 23 1, n2 resume 12 12, n2 resume 23 23, n3 read 23 23",
+  // Two copies have the same number, the same value, or both.
+  "n3 write:B 12 3, n2 write:A 12 12, n1 read 12 12, n1 read 13 12, n2 read 12 12",
+  "n1 write: 12 12, n2 read 12 12, n3 write:B 12 12, n1 write: 12 1, n2 read 12 12, n3 read 23 23",
+  "n1 write:A 12 1, n2 write:A 12 12, n3 read 23 23",
+  "n2 write:B 12 -, n3 write:A 12 3, n1 write:A 12 12, n2 resume 12 12, n1 read 13 12, n2 read 12 12",
   // A node reads its own unfinished write.
-  [stuckAt("n1", write("n1", "A")), step(read("n1")), readWithoutN1],
+  "n1 write:A 12 1, n1 read 12 12, n3 read 23 23",
   // Numbers reach two digits.
-  [..."ABCDEFGHIJK"].flatMap((value) => writeAndRead("n1", value)),
-];
+  [..."ABCDEFGHIJK"].map((value) => `n1 write:${value} 12 12, n2 read 12 12`).join(", "),
+].map((script) => script.split(", ").map(stepOf));
+
+function stepOf(move: string): Step {
+  const [node = "", request = "", asked = "", stored = ""] = move.split(" ");
+  const [type, value] = request.split(":");
+  const { body } = value === undefined ? read(node) : write(node, value);
+  const nodesOf = (digits: string) => registerCase.ids.filter((id) => digits.includes(id.charAt(1)));
+  return { node, body: type === "resume" ? null : body, asks: nodesOf(asked), stores: nodesOf(stored) };
+}
 
 const shortcuts: LongCase = { sizes: [...scripts.keys()], run: (learner, at) => playSteps(learner, scripts[at] ?? []) };
 
-const unusualTexts = withUnusualTexts((learner, one, other) =>
-  playSteps(learner, [...writeAndRead("n1", one), ...writeAndRead("n1", other)], "majority"),
-);
+const unusualTexts = withUnusualTexts((learner, ...texts) => {
+  const reading = stepOf("n2 read 12 12");
+  const steps = texts.flatMap((text) => [{ ...reading, ...write("n1", text) }, reading]);
+  return playSteps(learner, steps, "majority");
+});
 
 function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPromise = "atomic"): Finding | null {
   const run = new ScriptedRun(learner, programOf(learner, false), registerCase.ids);
@@ -196,7 +190,7 @@ function playSteps(learner: Learner, steps: readonly Step[], promise: RegisterPr
     else open.push(ask(run, node, body));
     const deed = body?.type === "write" ? `writes "${body["value"]}"` : "reads";
     const event = body === null ? `A request that waits at ${node} goes on` : `A client ${deed} at ${node}`;
-    const reach = `\`newest\` can reach ${listed(asks)}, and \`store\` ${listed(stores)}`;
+    const reach = `\`newest\` can reach ${listed(asks)}, and \`store\` ${listed(stores) || "no node"}`;
     story.push(`${event}. ${reach}.`, ...open.flatMap(answerText));
   }
   const open = openCalls();

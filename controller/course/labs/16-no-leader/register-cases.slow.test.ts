@@ -15,7 +15,7 @@ import { NodeWorld } from "../../../../sim/nodes/nodes.ts";
 import { findSmallestFailure, momentsOf, type SmallCase, type SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { stepOf, surpriseRows } from "../../narration/surprise-story.ts";
 import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
-import { registerNarrator } from "./register-narrator.ts";
+import { registerNarrator } from "./register-looks.ts";
 
 function judgeFreshness({ calls }: SmallRun): string | null {
   const write = calls.find(({ body }) => body.type === "write");

@@ -62,7 +62,8 @@ export function longCut(name: TypeName, shorten: Shorten): LongCase {
         }
         for (let round = 0; round < size; round += 1) run.exchange("n1", "n3");
         for (const id of run.ids) run.take([id, "wait", years]);
-        run.exchange("n1", "n3");
+        // This exchange can make copies forget. But it can also renew what they have forgotten by themselves.
+        if (size !== shortenedSizeMax) run.exchange("n1", "n3");
         run.exchange("n2", "n1");
         story.push(
           `n2 is cut off for a year. People at n1 ${deed}, and n1 and n3 exchange copies ${size} times.`,

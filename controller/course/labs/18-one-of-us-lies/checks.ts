@@ -22,7 +22,7 @@ import { createDelivery } from "../../scenes/delivery.ts";
 import { type LongCase, sizesUpTo, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import { panelOfView, worldRecordingOf } from "../../scenes/tracing.ts";
 import { functionOf, type Learner, withFunctions } from "../../script/learner.ts";
-import { learnersProgram } from "../../script/learners-program.ts";
+import { confirming, learnersProgram } from "../../script/learners-program.ts";
 import { withRandomRuns } from "../../search/random-runs.ts";
 import type { RandomSetup, Scenario } from "../../search/scenario.ts";
 import type { Play } from "../../trace/play.ts";
@@ -105,14 +105,14 @@ export function lieCheck(all: boolean): Check {
 function scenarioOf(all: boolean): Scenario {
   const setupOf = (lying: LyingCase): RandomSetup => ({
     ids,
-    stepsMax: 60,
-    requestsMax: 30,
+    stepsMax: 100,
+    requestsMax: 20,
     given: { lying, lie: [] },
   });
   const lyingSender = setupOf({ ids, liar: "n1", messages: [] });
   const others = ["n2", "n3", "n4"].map((liar) => setupOf({ ...honestSender("A", []), liar }));
   return {
-    runs: { early: 0, late: all ? 2_000 : 500 },
+    runs: { early: 0, late: all ? 3_000 : 500 },
     setups: [lyingSender, ...others.flatMap((each) => [each, lyingSender, lyingSender])],
     faults: [],
     isPrompt: ({ src, body }, { given }) => src === (given as Again).lying.liar || body.type === "received",
@@ -261,14 +261,7 @@ function programOf(learner: Learner, floodOf = (): readonly Note[] => []): Progr
     });
     const teller = functionOf<Teller>(learner, "default")(node, (note) => all.broadcast(note), deliver);
     withFunctions(teller, ["broadcast", "receive"]);
-    return {
-      ...all.handlers,
-      read,
-      broadcast: ({ message }) => {
-        teller.broadcast(message);
-        return {};
-      },
-    };
+    return { ...all.handlers, read, broadcast: confirming(({ message }) => teller.broadcast(message)) };
   });
 }
 

@@ -64,8 +64,8 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
   }
 
   /** Two nodes that can have the same ballot do so, and then compete. */
-  function tryCollision(learner: Learner): Failure | null {
-    const [start, random, requests] = [hostileStart(11, false), createRandom(1), requestsOf(learner)];
+  function tryCollision(learner: Learner, requests: Requests): Failure | null {
+    const [start, random] = [hostileStart(11, false), createRandom(1)];
     const askers = new Adversary(begin(learner, start), random, faults, requests).findCollision();
     function play(run: FreeRun): void {
       const adversary = new Adversary(run, random, faults, requests, askers);
@@ -83,6 +83,7 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
       if (failure !== null) return outcomeOf(failure);
       const requests = requestsOf(learner);
       for (let seed = 0; seed < seeds; seed += 1) failure ??= tryHostile(learner, seed, requests);
+      if (!faults.repeats) failure ??= tryCollision(learner, requests);
       return outcomeOf(failure, `holds in ${count(fixed.length + seeds, "hostile run")}`);
     },
     repeat,
@@ -92,9 +93,7 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
   const shared = withRandomRuns(hostile, scenario);
   return {
     ...shared,
-    trySeed: (learner, seed) =>
-      shared.trySeed(learner, seed) ??
-      (seed === 1 ? tryCollision(learner) : tryHostile(learner, seeds + seed, requestsOf(learner))),
+    trySeed: (learner, seed) => shared.trySeed(learner, seed) ?? tryHostile(learner, seeds + seed, requestsOf(learner)),
     seeds: { ...shared.seeds, text: `${shared.seeds.text}, and in as many further hostile runs` },
   };
 }
@@ -133,7 +132,9 @@ function playPlot(run: FreeRun, adversary: Adversary, random: Random, seed: numb
   const plot = plots[seed % plots.length] ?? [];
   for (const move of endsCalm ? plot.slice(0, random.between(0, plot.length) + 1) : plot) {
     while (varies(lap < sizes.length ? 8 : 3)) adversary.play();
-    if (varies(6)) adversary.play("b restarts");
+    // An acceptor must not forget anything, whatever it has just done.
+    if (faults.restarts && lap % 2 === 1) for (const role of "bxy") adversary.play(`${role} restarts`);
+    else if (varies(6)) adversary.play("b restarts");
     adversary.play(move);
   }
   if (endsCalm) disturbEnd(run, adversary, random);
