@@ -77,9 +77,9 @@ export class Sessions {
     yield* this.#insist();
   }
 
-  /** Delivers copies of answered requests, the newest first. */
+  /** Delivers copies of answered requests, the oldest first. */
   deliverStale(node: string): void {
-    for (const request of this.#answered.toReversed()) {
+    for (const request of this.#answered) {
       this.#parts.note(`A late copy of ${textOf(request)} from ${request.client} arrives at ${node}.`);
       this.#carry(request, node);
     }

@@ -20,8 +20,12 @@ const disorderRuns = { hostile: 20, snapshot: 40 };
 const phrasesPerRun: Partial<Record<StageName, number>> = { "catch-up": 2, snapshot: 6 };
 const usualPhrases = 8;
 
-/** Of three nodes, `C` becomes the leader, because `B` lacks an entry. Only a leader's answers show its store. */
-const promoteC = "crash:B,agree,crash:A,start:B,elect:C";
+/**
+ * Of three nodes, `C` becomes the leader, because `B` lacks an entry. `B` starts only when no copy of it is on its way.
+ * Only a leader's answers show its store.
+ */
+const promoteC = "crash:B,agree,crash:A,wait,start:B,elect:C";
+const restartAll = "wait,crash:ABC,start:ABC,elect:A";
 /** A write, a swap that fails and one that succeeds, whose clients will retry. */
 const loseThree = "swaps:A,lose,write:A,lose,swaps:A,write:A";
 /** Before these, a swap that finds no key: a session must keep which error it was. */
@@ -141,8 +145,8 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
   ],
   snapshot: [
     [3, "fill,small,fill,fill,small", 1],
-    [3, "swaps:A,write:A,snap,wait,crash:ABC,start:ABC,elect:A,read:A,swaps:A,snap"],
-    [3, `${loseFour},fill,wait,crash:ABC,start:ABC,elect:A,retry,read:A,fill`],
+    [3, `swaps:A,write:A,snap,${restartAll},read:A,swaps:A,snap`],
+    [3, `${loseFour},fill,${restartAll},retry,read:A,fill`],
     [3, `crash:C,${loseFour},fill,fill,start:C,small,${promoteC},retry,read:C,swaps:C,fill`],
     // Later entries must not change a snapshot that was taken.
     [3, `snap,${loseThree},agree,crash:ABC,start:ABC,elect:A,retry,read:A,swaps:A`, 1],
@@ -177,6 +181,12 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     // A voter and a candidate have empty logs.
     [3, "write:A,cut:C,snap,wait,cut:BC,elect:B,agree", 4],
     [3, "lose,write:A,retry,write:A,fill,snap,snap,crash:ABC,start:ABC,elect:A,stale:A,read:A", 1],
+    // The session of a client whose last request was a read.
+    [3, `lose,write:A,retry,lose,read:A,retry,${"writes:A,".repeat(5)}${restartAll},stale:A,read:A`, 1],
+    // A loaded snapshot is loaded again, after further entries.
+    [3, `lose,write:A,retry,snap,${restartAll},lose,write:A,retry,swaps:A,${restartAll},read:A`, 1],
+    // A snapshot replaces the first entry of a request, and its node leads again.
+    [3, `elect:C,cut:C,lose,write:C,elect:A,fill,heal,agree,${promoteC},retry,read:C`, 1],
     [3, "lose,write:A,write:A,grow,small,retry,read:A", 1],
     // Programs choose the sizes of their batches and snapshots, so logs diverge at several distances from a snapshot.
     ...[1, 2, 3, 4].flatMap((bursts) =>
