@@ -23,6 +23,7 @@ import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
 import { withRandomRuns } from "../search/random-runs.ts";
 import type { RunRules, Scenario } from "../search/scenario.ts";
+import type { Aim } from "../search/scheduler.ts";
 import type { Looks } from "../trace/world-recording.ts";
 import { type LongCase, withLongCases } from "./long-case.ts";
 import { panelOfView, worldRecordingOf } from "./tracing.ts";
@@ -36,6 +37,7 @@ export type SurpriseSetting = {
   readonly longCases: readonly LongCase[];
   /** The random runs. They have the view of the first case, and by default the requests for playing by hand. */
   readonly random: Omit<Scenario, "rulesOf"> & Partial<Pick<RunRules, "requestsAt" | "judge">>;
+  readonly aim?: Aim | undefined;
   readonly judge: Judge<Problem>;
   readonly byHand: ByHand;
   /** A run that fails is judged again with this much time for timers, which would slow all others. Default: it is not. */
@@ -168,18 +170,16 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     },
   };
 
-  return withRandomRuns(withLongCases(smallCheck, setting.longCases), {
-    ...random,
-    rulesOf: (learner, _setup, narrate) => ({
-      ...looks,
-      start: hostOf(programOf(learner, narrate !== undefined)),
-      view: first.view,
-      requestsAt: random.requestsAt ?? setting.byHand.requestsAt,
-      judge: random.judge,
-      judgeEnd: setting.judge,
-      narrator,
-    }),
+  const rulesOf: Scenario["rulesOf"] = (learner, _setup, narrate) => ({
+    ...looks,
+    start: hostOf(programOf(learner, narrate !== undefined)),
+    view: first.view,
+    requestsAt: random.requestsAt ?? setting.byHand.requestsAt,
+    judge: random.judge,
+    judgeEnd: setting.judge,
+    narrator,
   });
+  return withRandomRuns(withLongCases(smallCheck, setting.longCases), { ...random, rulesOf }, setting.aim);
 }
 
 /** The simulator numbers the clients' requests, and no code reads that. The learner's own messages stay whole. */

@@ -110,9 +110,10 @@ export class FreeRun extends HeldRun {
     return node === undefined ? undefined : { kind: "timer", node };
   }
 
-  /** The step that delivers the oldest message or, without one, ends the earliest timer. */
-  nextStep(): Step | undefined {
-    return this.waiting[0] ? this.stepFor("deliver", this.waiting[0]) : this.stepForTimer();
+  /** The step that delivers the oldest message that `mayArrive` or, without one, ends the earliest timer. */
+  nextStep(mayArrive = (_flight: Flight) => true): Step | undefined {
+    const flight = this.waiting.find(mayArrive);
+    return flight ? this.stepFor("deliver", flight) : this.stepForTimer();
   }
 
   /** How many different requests a client can make at a node now. */

@@ -12,10 +12,12 @@ import { endInCalm } from "./calm.ts";
 import { FreeRun, type Step } from "./free-run.ts";
 import { RunStory } from "./run-story.ts";
 import type { Fault, Scenario, Setup, Task } from "./scenario.ts";
-import { playAtRandom } from "./scheduler.ts";
+import { type Aim, playAtRandom } from "./scheduler.ts";
 
 /** A run that a lab chooses. */
 export type Plan = { readonly setup: Setup; readonly moves: Parameters<FreeRun["takeAll"]>[0] };
+
+type RandomCheck = Check & Required<Pick<Check, "trySeed" | "seeds">>;
 
 /** How a run begins. */
 type Start = { readonly setup: Setup; readonly seed: number };
@@ -34,7 +36,7 @@ const faultTexts: Readonly<Record<Fault, string>> = {
 };
 
 /** A check whose random cases are the runs of `scenario`. */
-export function withRandomRuns(check: Check, scenario: Scenario): Check & Required<Pick<Check, "trySeed" | "seeds">> {
+export function withRandomRuns(check: Check, scenario: Scenario, aim?: Aim): RandomCheck {
   const { runs, setups, faults } = scenario;
   const runner = runnerOf(scenario, false);
   const sizes = setups.map(({ ids }) => ids.length);
@@ -44,7 +46,7 @@ export function withRandomRuns(check: Check, scenario: Scenario): Check & Requir
     ...withCasesOf(check, "setup", runner),
     trySeed(learner, seed) {
       const setup = setups[seed % setups.length] ?? setups[0];
-      const play = (run: FreeRun) => playAtRandom(run, setup, createRandom(`steps ${seed}`));
+      const play = (run: FreeRun) => playAtRandom(run, setup, createRandom(`steps ${seed}`), aim);
       return runner.tryRun(learner, { setup, seed }, play, `found in the ${ordinal(seed)} random run`);
     },
     seeds: { ...runs, text: `random runs of ${nodes} nodes with ${disturbances}` },

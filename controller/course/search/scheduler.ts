@@ -56,9 +56,12 @@ const waitsMs = [60_000, 48 * 3_600_000];
 /** A run ends early if so many draws in a row find no step. */
 const missesMax = 12;
 
+/** Called after each random step. It may take steps that expose a weak state before chance repairs it. */
+export type Aim = (run: FreeRun) => void;
+
 /** Takes random steps in a run. */
-export function playAtRandom(run: FreeRun, setup: RandomSetup, random: Random): void {
-  new Scheduler(run, setup, random).play();
+export function playAtRandom(run: FreeRun, setup: RandomSetup, random: Random, aim?: Aim): void {
+  new Scheduler(run, setup, random).play(aim);
 }
 
 class Scheduler {
@@ -94,12 +97,13 @@ class Scheduler {
     this.#weighNewMessages();
   }
 
-  play(): void {
+  play(aim?: Aim): void {
     const { between, chance, pick } = this.#random;
     const [length, period] = [between(1, this.#setup.stepsMax + 1), pick(stepsPerChange)];
     for (let misses = 0; this.#run.steps.length < length && misses < missesMax && !this.#run.isOver; ) {
       if (misses > 0 || chance(1, period)) this.#change();
       misses = this.#takeAny() ? 0 : misses + 1;
+      aim?.(this.#run);
     }
     // A last request shows whether the nodes still work after this history.
     this.#requestsMax = this.#setup.requestsMax;

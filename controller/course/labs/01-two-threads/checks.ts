@@ -36,12 +36,7 @@ type Order = {
 
 const plainOrder: Order = { switches: [], times: 1 };
 /** Thread 2 takes a few steps, and then thread 1 adds for long. */
-const fallingBehind = [1, 2, 3, 4].map((steps) => ({
-  switches: [0, steps],
-  times: 1,
-  lead: 1_100,
-  stop: 2_000 + steps,
-}));
+const fallingBehind = [1, 2, 3, 4].map((few) => ({ switches: [0, few], times: 1, lead: 1_100, stop: 2_000 + few }));
 
 /** Two threads each add 1. In every order of their steps, the counter must be 2 in the end. In larger cases they add again. */
 const smallOrdersCheck = caseCheck<Order>({

@@ -36,6 +36,21 @@ function scenario(logs: Logs, script: (scene: RaftScene) => string | undefined):
 
 const empty = [[], [], []];
 
+/** n1 leads, and gets a write while a board is cut off. After the heal, n3 tries to lead. */
+function withCut(id: string, meanwhile?: (scene: RaftScene) => void): PlayScene {
+  return scenario(empty, (scene) => {
+    scene.campaign("n1");
+    scene.settle();
+    scene.cut(id);
+    scene.write("n1", "A");
+    meanwhile?.(scene);
+    scene.settle();
+    scene.heal();
+    scene.campaign("n3");
+    scene.settle();
+  });
+}
+
 const scenarios = [
   scenario(empty, (scene) => {
     scene.campaign("n1");
@@ -45,28 +60,11 @@ const scenarios = [
     return lacking.length === 0 ? undefined : `Nothing is broken, but "A" is never applied on ${listed(lacking)}.`;
   }),
   scenario(empty, (scene) => void scene.campaign("n1", "n2")),
-  scenario(empty, (scene) => {
-    scene.campaign("n1");
-    scene.settle();
-    scene.cut("n3");
-    scene.write("n1", "A");
-    scene.settle();
-    scene.heal();
-    scene.campaign("n3");
-    scene.settle();
-  }),
-  scenario(empty, (scene) => {
-    scene.campaign("n1");
-    scene.settle();
-    scene.cut("n1");
-    scene.write("n1", "A");
+  withCut("n3"),
+  withCut("n1", (scene) => {
     scene.write("n1", "B");
     scene.campaign("n2");
     scene.write("n2", "C");
-    scene.settle();
-    scene.heal();
-    scene.campaign("n3");
-    scene.settle();
   }),
   scenario(figure8Logs, (scene) => {
     scene.campaign("n1");

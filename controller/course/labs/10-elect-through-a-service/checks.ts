@@ -50,14 +50,14 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
   });
 }
 
-/** All candidates but the last one die. Depending on how it waits, one of the two orders wakes it up at each death. */
+/** All candidates but the last one die. One of the two orders wakes it up at almost each death, while n2 still waits for n1. */
 function lastSurvivor(judge: Judge<Problem>, order: "from the back" | "from the front"): LongCase {
   return {
     sizes: sizesUpTo(120),
     run(learner, candidates) {
       const ids = boardsOf(candidates);
       const run = new ScriptedRun(learner, programOf(learner, false), [...ids, serviceName]);
-      const deaths = order === "from the front" ? ids.slice(0, -1) : ids.slice(0, -1).reverse();
+      const deaths = order === "from the front" ? ids.slice(0, -1) : [...ids.slice(2, -1).reverse(), "n1", "n2"];
       for (const node of deaths) run.request(node, { type: "die" });
       return run.finding(judge, [
         `${count(candidates, "candidate")} start, from n1 to ${ids.at(-1)}.`,

@@ -2,7 +2,7 @@
 
 import { createCopies } from "../../../../device/algorithms/register/copies.ts";
 import type { Json } from "../../../../device/json.ts";
-import type { Body, Handlers, Message, Node, Program } from "../../../../device/node/index.ts";
+import type { Body, Message, Node, Program } from "../../../../device/node/index.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
 import { count, listed } from "../../../base/words.ts";
@@ -15,11 +15,14 @@ import { ScriptedRun } from "../../scenes/scripted-run.ts";
 import { type SearchedCase, surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake, withFunctions } from "../../script/learner.ts";
 import { learnersProgram, withLine } from "../../script/learners-program.ts";
+import { durationUs, type FreeRun } from "../../search/free-run.ts";
 import type { Copies, Copy, Register } from "../../types.ts";
 import { judgeOrder, type RegisterPromise, readValue, registerCase } from "./register-cases.ts";
-import { registerLooks, registerNarrator } from "./register-looks.ts";
+import { copyIn, registerLooks, registerNarrator } from "./register-looks.ts";
 
 const key = "x";
+/** Two rounds, each with the questions and answers of two nodes. */
+const messagesPerRead = 8;
 
 /** The check of one promise. */
 export function registerCheck(promise: RegisterPromise): Check {
@@ -39,6 +42,7 @@ export function registerCheck(promise: RegisterPromise): Check {
       isPrompt: ({ body }, { given }) => body.type === "answer" && given === "prompt answers",
       requestsAt: overlappingRequestsAt,
     },
+    aim: promise === "atomic" ? readAroundLoneCopy : undefined,
     judge: (run) => judge(run, promise),
     byHand: { requestsAt, isTooEarly, judge: (run, isOver) => (isOver ? judge : judgeAnswers)(run, promise) },
     patienceMs: 20_000,
@@ -154,6 +158,7 @@ const scripts = [
   "n1 write: 12 12, n2 read 12 12, n3 write:B 12 12, n1 write: 12 1, n2 read 12 12, n3 read 23 23",
   "n1 write:A 12 1, n2 write:A 12 12, n3 read 23 23",
   "n2 write:B 12 -, n3 write:A 12 3, n1 write:A 12 12, n2 resume 12 12, n1 read 13 12, n2 read 12 12",
+  "n3 write:B 12 3, n2 write:A 12 12, n1 read 12 1, n1 read 13 1, n1 resume 12 12, n2 read 12 12",
   // A node reads its own unfinished write.
   "n1 write:A 12 1, n1 read 12 12, n3 read 23 23",
   // Numbers reach two digits.
@@ -262,11 +267,22 @@ function overlappingRequestsAt(node: string, run: PlayedRun): readonly Offer[] {
   return [reading, reading, reading, reading, ...writes.filter(({ body }) => !isTooEarly(node, body, run))];
 }
 
+/** If a client has just got a value that only one node has, the next client reads from the two other nodes. */
+function readAroundLoneCopy(run: FreeRun): void {
+  const { nowUs } = run.world;
+  const call = run.calls.find(({ answeredUs }) => answeredUs !== null && answeredUs > nowUs - durationUs.step);
+  const value = call && (call.body["value"] ?? readValue(call));
+  const pair = call === undefined ? [] : run.ids.filter((id) => copyIn(run.world.savedBy(id)).value !== value);
+  if (pair.length !== 2) return;
+  run.take({ kind: "request", node: pair[0] ?? "", offer: 0 });
+  const isNear = ({ by, message, atUs }: Flight) => atUs > nowUs && pair.includes(by) && pair.includes(message.dest);
+  for (let steps = 0; steps < messagesPerRead; steps += 1) run.take(run.nextStep(isNear));
+}
+
 /** Two writes at one node would get the same version. */
 function isTooEarly(node: string, { type }: Call["body"], { calls }: PlayedRun): boolean {
-  return (
-    type === "write" && calls.some((call) => call.node === node && call.body.type === type && call.answer === null)
-  );
+  const open = calls.filter((call) => call.node === node && call.answer === null);
+  return type === "write" && open.some(({ body }) => body.type === type);
 }
 
 function isBefore({ answeredUs }: Call, { sentUs }: Call): boolean {
@@ -280,21 +296,19 @@ function checked(copy: Copy): Copy {
 }
 
 function programOf(learner: Learner, isShown: boolean): Program {
-  return learnersProgram(learner, (node) => startNode(learner, node, isShown));
-}
-
-function startNode(learner: Learner, node: Node, isShown: boolean): Handlers {
-  const { newest, store, handlers } = createCopies(node);
-  const copies: Copies = {
-    newest: (then) => newest(key, (copy) => then(copy as Copy)),
-    store: (copy, then) => store(key, checked(copy), () => then?.()),
-  };
-  const register = functionOf<(node: Node, copies: Copies) => Register>(learner, "default")(node, copies);
-  withFunctions(register, ["read", "write"]);
-  const answer = (body: { value?: Json }) => (isShown ? withLine(body, learner) : body);
-  return {
-    ...handlers,
-    read: (_body, request) => register.read((value) => node.reply(request, answer({ value }))),
-    write: ({ value }, request) => register.write(value, () => node.reply(request, answer({}))),
-  };
+  return learnersProgram(learner, (node) => {
+    const { newest, store, handlers } = createCopies(node);
+    const copies: Copies = {
+      newest: (then) => newest(key, (copy) => then(copy as Copy)),
+      store: (copy, then) => store(key, checked(copy), () => then?.()),
+    };
+    const register = functionOf<(node: Node, copies: Copies) => Register>(learner, "default")(node, copies);
+    withFunctions(register, ["read", "write"]);
+    const answer = (body: { value?: Json }) => (isShown ? withLine(body, learner) : body);
+    return {
+      ...handlers,
+      read: (_body, request) => register.read((value) => node.reply(request, answer({ value }))),
+      write: ({ value }, request) => register.write(value, () => node.reply(request, answer({}))),
+    };
+  });
 }

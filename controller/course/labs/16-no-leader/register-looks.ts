@@ -28,7 +28,8 @@ export function registerLooks(): Looks {
   };
 }
 
-function copyIn(saved: Json): Copy & Json {
+/** The copy in a node's saved state. */
+export function copyIn(saved: Json): Copy & Json {
   return Object(saved)[0]?.[1] ?? { number: 0, writer: "", value: null };
 }
 
@@ -43,9 +44,8 @@ export const registerNarrator: Narrator = {
     const found = value === null ? "nothing" : JSON.stringify(value);
     return { label: `read ${found}`, text: `answers a read with ${found}` };
   },
-  topic: ({ body }) => (body.type === "answer" ? "an answer" : topicOf(body)),
+  topic({ body: { type, question } }) {
+    if (type === "answer") return "an answer";
+    return question?.copy ? `the copy ${JSON.stringify(question.copy.value)}` : "a question for the newest copy";
+  },
 };
-
-function topicOf({ question }: Body): string {
-  return question?.copy ? `the copy ${JSON.stringify(question.copy.value)}` : "a question for the newest copy";
-}
