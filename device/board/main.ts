@@ -35,6 +35,7 @@ const usage = `Usage: node board.mjs [--config FILE]
   --config FILE  the board's configuration (default: ${defaultConfigurationPath})
   --provision    prepare an empty data directory to bootstrap the cluster, then exit
   --orders       accept orders from the parent process, for benches of local processes
+  --lacks        report requests that a service lacks to the parent process
   --version      print the version
 `;
 
@@ -75,7 +76,7 @@ async function run(configuration: BoardConfiguration, log: Log, options: Options
     configuration,
     log,
     acceptsOrders: options.orders,
-    ...(options.orders && { onLack: (lack) => report({ type: "lack", lack }) }),
+    ...(options.lacks && { onLack: (lack) => report({ type: "lack", lack }) }),
     // A board with a parent process is supervised by the parent, not by systemd.
     ...(process.send === undefined ? { environment: process.env } : {}),
     stopped: (reason) => {
@@ -90,7 +91,7 @@ async function run(configuration: BoardConfiguration, log: Log, options: Options
   log.info({ version, boot, port, metricsPort, ...protocolPorts }, "started");
 }
 
-type Options = { readonly config: string; readonly orders: boolean; readonly provision: boolean };
+type Options = Readonly<{ config: string; orders: boolean; lacks: boolean; provision: boolean }>;
 
 function readOptions(): Options | null {
   try {
@@ -99,6 +100,7 @@ function readOptions(): Options | null {
         config: { type: "string", default: defaultConfigurationPath },
         provision: { type: "boolean", default: false },
         orders: { type: "boolean", default: false },
+        lacks: { type: "boolean", default: false },
         version: { type: "boolean", default: false },
         help: { type: "boolean", default: false },
       },

@@ -29,9 +29,11 @@ export class BoardProcess extends SupervisedProcess {
   readonly #waiting: { readonly type: Order["type"]; done(): void }[] = [];
 
   constructor(settings: BoardSettings) {
+    // A board that reports lacks also offers Kafka clients requests that it cannot serve.
+    const options = ["--config", settings.configuration, "--orders", ...(settings.onLack ? ["--lacks"] : [])];
     super({
       ...settings,
-      command: [...settings.command, "--config", settings.configuration, "--orders"],
+      command: [...settings.command, ...options],
       channel: {
         initialMessages: () => this.#persistentOrders(),
         onMessage: (report) => this.#onMessage(report, settings),
