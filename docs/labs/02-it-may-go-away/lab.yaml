@@ -66,7 +66,7 @@ mistakes:
       How does the phone learn that its order has arrived? The shop must send an acknowledgement with the order's number. The phone
       needs a handler that notes it, and must look at that note before each new try.
   confuses-orders:
-    when: in reverse order
+    when: in reverse order|The first one is late
     hint: |
       Does the shop take a new order for one that it has, such as 1 for 12? And what does the phone do with a second answer to an
       order that is no longer open?

@@ -1,7 +1,7 @@
 /** The small case that shows whether a register keeps its promise. */
 
 import type { Json } from "../../../../device/json.ts";
-import type { Call, ClientRequest, SmallCase, SmallRun } from "../../../../sim/nodes/surprises.ts";
+import type { Call, ClientRequest, SmallCase } from "../../../../sim/nodes/surprises.ts";
 import { judge } from "../../../check/check.ts";
 import type { HistoryEvent } from "../../../check/history/history.ts";
 import { historyOf } from "../../../check/history/operations.ts";
@@ -23,7 +23,7 @@ export const registerCase: SmallCase = {
 };
 
 /** Why these reads and writes of one key are not linearizable; `null` if they are. */
-export function judgeOrder({ calls }: Pick<SmallRun, "calls">): string | null {
+export function judgeOrder({ calls }: { readonly calls: readonly Omit<Call, "node" | "view">[] }): string | null {
   const events = calls.flatMap((call, number): readonly HistoryEvent[] => {
     // A process may not go on after a call without an answer, so each call has its own.
     const op = call.body.type === "write" ? "write" : "read";
