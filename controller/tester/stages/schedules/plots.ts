@@ -250,7 +250,8 @@ export function casesOfStage(
     const drawn = draw(isBrief ? hostileRuns.brief : hostileRuns.usual + disorderRuns.hostile, hostileCase);
     const aimed = { stage, seed: firstSeed, nodeCount: nodeCount ?? 5, schedule: unconfirmedCopy };
     const all = drawn.map((each, run) => (run < hostileRuns.usual ? each : withDisorder(each)));
-    return isBrief ? all : [...all, aimed];
+    // Another first seed asks for other schedules.
+    return isBrief || firstSeed !== 1 ? all : [...all, aimed];
   }
   const rounds = isBrief ? 1 : Math.max(...plots[stage].map(([, , seeds = usualSeeds]) => seeds));
   const aimed = Array.from({ length: rounds }, (_, round) =>
