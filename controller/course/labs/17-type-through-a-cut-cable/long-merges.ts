@@ -42,8 +42,9 @@ export const longLine: LongCase = {
 /** n2 misses more edits, more rounds of copies and more time than a copy with a bounded memory covers. */
 export function longCut(name: TypeName, shorten: Shorten): LongCase {
   const { unit, addition, removal } = types[name];
+  const sizes = sizesUpTo(150);
   return {
-    sizes: sizesUpTo(150),
+    sizes,
     run(learner, size) {
       const run = startRun(learner, name, 3);
       const story: string[] = [];
@@ -62,8 +63,8 @@ export function longCut(name: TypeName, shorten: Shorten): LongCase {
         }
         for (let round = 0; round < size; round += 1) run.exchange("n1", "n3");
         for (const id of run.ids) run.take([id, "wait", years]);
-        // This exchange can make copies forget. But it can also renew what they have forgotten by themselves.
-        if (size !== shortenedSizeMax) run.exchange("n1", "n3");
+        // This exchange can make copies forget, but also renews what they have forgotten. So the middle size lacks it.
+        if (size !== sizes[1]) run.exchange("n1", "n3");
         run.exchange("n2", "n1");
         story.push(
           `n2 is cut off for a year. People at n1 ${deed}, and n1 and n3 exchange copies ${size} times.`,

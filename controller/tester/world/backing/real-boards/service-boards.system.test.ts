@@ -1,0 +1,19 @@
+import { connect } from "node:net";
+import { expect, onTestFinished, test } from "vitest";
+import { startCleanly } from "../../../../bench/start-cleanly.ts";
+import { ServiceBoards } from "./service-boards.ts";
+
+/** DescribeAcls without a body: its length, its key and version, a correlation id, and an empty client id. */
+const describeAcls = Buffer.from("0000000a 001d 0000 00000001 0000".replaceAll(" ", ""), "hex");
+
+test("given a Kafka request that the boards lack, then their processes report it", async () => {
+  const { boards, close } = await startCleanly(async (atEnd) => ({
+    boards: await ServiceBoards.start(["kafka"], () => [], atEnd),
+  }));
+  onTestFinished(close);
+  expect(await boards.findDoubt()).toBeNull();
+  const socket = connect(boards.portOf("kafka", boards.anyBoard), "127.0.0.1").on("error", () => undefined);
+  onTestFinished(() => void socket.destroy());
+  socket.write(describeAcls);
+  await expect.poll(() => boards.findDoubt(), { timeout: 60_000 }).toContain("Kafka ACLs");
+});
