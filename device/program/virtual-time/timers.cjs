@@ -32,6 +32,7 @@ class Timeout {
   _destroyed = false;
   #id = ++lastId;
   #context = new AsyncResource("Timeout");
+  /** @type {(() => unknown) | null} `null` once it was closed. */
   #callback;
   #delayMs;
   #isRepeated;
@@ -63,7 +64,10 @@ class Timeout {
   }
 
   close() {
-    this.#isClosed = true;
+    if (this.#callback === null) return this;
+    this.#callback = null;
+    // As in Node, a timer that had already ended can still be refreshed. It then expires without a callback.
+    this.#isClosed = !this._destroyed;
     this.#cancel();
     this.#end();
     return this;
@@ -121,7 +125,7 @@ class Timeout {
     const startMs = agenda.nowMs;
     spunMs = this.#isSpinning ? this.#delayMs : 0;
     try {
-      this.#context.runInAsyncScope(this.#callback);
+      if (this.#callback !== null) this.#context.runInAsyncScope(this.#callback);
     } finally {
       spunMs = 0;
       // As in Node, the next period counts from before the callback, but follows the timers that the callback has started.
