@@ -216,6 +216,7 @@ function findingOf(steps: readonly TakenStep[], problem: string, process: Proces
 function explained(steps: readonly TakenStep[], problem: string, { stop, recording }: Process): Finding {
   const events = steps.map(({ thread, text }) => ({ node: `thread ${thread + 1}`, mark: "●", text }) as const);
   const story = steps.map(({ thread, text, place }): Sentence => ({ text: `Thread ${thread + 1} ${text}.`, place }));
+  if (story.length === 0 && stop === null) story.push({ text: "Neither thread takes a step.", place: null });
   const figure = pictured({ kind: "events", nodes: threadNames, events });
   return { problem: stop?.end({ story, recording }) ?? problem, ...figure, story, recording };
 }
