@@ -1,6 +1,6 @@
 /** Random text for tests. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** Any character, except half of a pair. fast-check's unit `binary` is the same, but takes more than a second to prepare. */
 const anyCharacter = fc

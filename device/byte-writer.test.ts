@@ -1,15 +1,15 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { ByteReader } from "./byte-reader.ts";
 import { ByteWriter } from "./byte-writer.ts";
 
-test("numbers and bytes are read as they were written, across the writer's blocks", () => {
+test("numbers and bytes are read as they were written, across the writer's blocks", async () => {
   const item = fc.record({
     long: fc.maxSafeInteger(),
     signed: fc.maxSafeInteger().map((value) => Math.floor(value / 2)),
     bytes: fc.nat(400).map((length) => new Uint8Array(length).fill(length)),
   });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.array(item), (items) => {
       const writer = new ByteWriter();
       for (const { long, signed, bytes } of items) {

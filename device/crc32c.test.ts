@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { combineCrc32c, crc32c, crc32cOfText } from "./crc32c.ts";
 import { asciiBytes } from "./storage/ascii.ts";
@@ -11,8 +11,8 @@ test("gives the check values of RFC 3720 (appendix B.4)", () => {
   expect(whole(asciiBytes("123456789"))).toBe(0xe3069283);
 });
 
-test("matches a bit-by-bit implementation on any range of bytes", () => {
-  fc.assert(
+test("matches a bit-by-bit implementation on any range of bytes", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 64 }), fc.nat(64), fc.nat(64), (bytes, one, other) => {
       const start = Math.min(one, other, bytes.length);
       const end = Math.min(Math.max(one, other), bytes.length);
@@ -22,8 +22,8 @@ test("matches a bit-by-bit implementation on any range of bytes", () => {
   );
 });
 
-test("a text has the checksum of its bytes from any character on, or -1 if it is not ASCII", () => {
-  fc.assert(
+test("a text has the checksum of its bytes from any character on, or -1 if it is not ASCII", async () => {
+  await fc.assert(
     fc.property(fc.string({ unit: "binary-ascii", maxLength: 64 }), fc.nat(64), (text, place) => {
       const start = Math.min(place, text.length);
       expect(crc32cOfText(text, start)).toBe(bitByBit(asciiBytes(text.slice(start))));
@@ -33,8 +33,8 @@ test("a text has the checksum of its bytes from any character on, or -1 if it is
   );
 });
 
-test("the checksum of a whole is combined from those of its parts", () => {
-  fc.assert(
+test("the checksum of a whole is combined from those of its parts", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array({ maxLength: 300 }), fc.nat(300), (bytes, place) => {
       const middle = Math.min(place, bytes.length);
       const first = crc32c(bytes, 0, middle);

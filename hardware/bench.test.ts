@@ -1,5 +1,5 @@
 import { readdirSync, readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseBench, YamlFileError } from "./bench.ts";
 import { benchJsonSchema } from "./schema.ts";
@@ -355,7 +355,7 @@ controller: [a]
 });
 
 describe("any text", () => {
-  it("gives either a bench or a list of problems with valid line numbers", () => {
+  it("gives either a bench or a list of problems with valid line numbers", async () => {
     const word = fc.constantFrom(
       "boards",
       "name",
@@ -375,7 +375,7 @@ describe("any text", () => {
       '"',
       ",",
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(word, { maxLength: 40 }), (words) => {
         const text = words.join("");
         try {

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Bench, Cable, Damage } from "./bench.ts";
 import { controllerNode, parseBench, reachability } from "./bench.ts";
@@ -91,8 +91,8 @@ describe("reachability", () => {
 });
 
 describe("reachability on random benches", () => {
-  it("agrees with a search over all cables", () => {
-    fc.assert(
+  it("agrees with a search over all cables", async () => {
+    await fc.assert(
       fc.property(arbitraryBench, arbitraryDamage, (bench, harm) => {
         const now = reachability(bench, harm);
         const names = [...namesOf(bench), controllerNode];
@@ -105,8 +105,8 @@ describe("reachability on random benches", () => {
     );
   });
 
-  it("never increases with a further cut", () => {
-    fc.assert(
+  it("never increases with a further cut", async () => {
+    await fc.assert(
       fc.property(arbitraryBench, arbitraryDamage, fc.nat(12), (bench, harm, which) => {
         const before = reachability(bench, harm);
         const after = reachability(bench, { ...harm, cutCables: new Set([...harm.cutCables, `c${which}`]) });

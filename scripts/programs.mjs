@@ -74,7 +74,7 @@ export async function bundleChecker(dist) {
     packages: "external",
     platform: "node",
     format: "cjs",
-    target: "node20.19",
+    target: "node26",
     logLevel: "warning",
   });
 }
@@ -93,10 +93,13 @@ async function bundle(entry, outFile, { external = [], marks = "", define = {}, 
     metafile: true,
     platform: "node",
     format: "esm",
+    // Raspberry Pi OS has this version.
     target: "node20.19",
     minify: true,
     // MQTT.js loads it only in `connect()`, and boards open their sockets themselves.
     external: ["socks", ...external],
+    // MQTT.js uses these timers only in a browser.
+    alias: { "worker-timers": "node:timers" },
     define: { adriftVersion: JSON.stringify(packageVersion()), ...define },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {

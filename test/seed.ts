@@ -1,6 +1,6 @@
 /** Sets the seed of all property tests. It is fixed, so that a run can be repeated; `ADRIFT_TEST_SEED` selects other cases. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** The seed, for tests that draw their cases without fast-check. */
 export const testSeed = parseSeed(process.env["ADRIFT_TEST_SEED"]);

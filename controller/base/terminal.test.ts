@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { painter } from "./paint.ts";
 import { asData, createOutputFilter, terminal } from "./terminal.ts";
@@ -11,8 +11,8 @@ test("our colours and cursor movement pass, and the same sequences in foreign te
   expect(filter(text)).toBe("\r\u001b[2K\u001b[31m\\u001b[31m\\u000d\\u001b[2K\u001b[39m");
 });
 
-test("of foreign text, only line breaks and tabs pass, and JSON keeps its value", () => {
-  fc.assert(
+test("of foreign text, only line breaks and tabs pass, and JSON keeps its value", async () => {
+  await fc.assert(
     fc.property(anyText, (text) => {
       expect(filter(text).replaceAll(/[\n\t]/g, "")).not.toMatch(/[\p{Cc}\p{Zl}\p{Bidi_Control}]/u);
       expect(JSON.parse(filter(JSON.stringify({ text }, null, 2)))).toEqual({ text });
@@ -20,9 +20,9 @@ test("of foreign text, only line breaks and tabs pass, and JSON keeps its value"
   );
 });
 
-test("stored data is unchanged in a pipe, and escaped on a terminal", () => {
+test("stored data is unchanged in a pipe, and escaped on a terminal", async () => {
   const pipe = { write: () => undefined, isTerminal: false, isColoured: false, isClosed: false, columns: 80 };
-  fc.assert(fc.property(anyText, (text) => filter(asData(text, pipe)) === text));
+  await fc.assert(fc.property(anyText, (text) => filter(asData(text, pipe)) === text));
   expect(filter(asData("\u001b[2J", { ...pipe, isTerminal: true }))).toBe("\\u001b[2J");
 });
 

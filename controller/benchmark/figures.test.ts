@@ -1,6 +1,6 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { useTemporaryFolder } from "../../test/folders.fixture.ts";
 import { MemoryWatch, residentBytes } from "../base/child/memory.ts";
@@ -25,8 +25,8 @@ describe("figures", () => {
     expect(figureOf([null])).toBeNull();
   });
 
-  it("given any latencies, then the right share of them is below each quantile", () => {
-    fc.assert(
+  it("given any latencies, then the right share of them is below each quantile", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.integer({ min: 0, max: 1_000 }), { minLength: 1, maxLength: 200 }), (values) => {
         const latencies = new Latencies();
         for (const value of values) latencies.add(value);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Question } from "./any-verdict.ts";
 import { inTurn, verdictOn } from "./jepsen/histories.fixture.ts";
@@ -137,7 +137,7 @@ describe.each<[string, (event: Event) => object]>([
   it("a correct history is valid under the option, however a coarse clock has sorted it", async () => {
     const turns = fc.array(fc.nat(2), { minLength: 2, maxLength: 30 });
     await fc.assert(
-      fc.asyncProperty(turns, fc.integer({ min: 2, max: 8 }), async (processes, tick) => {
+      fc.property(turns, fc.integer({ min: 2, max: 8 }), async (processes, tick) => {
         const open = new Map<number, Event>();
         let state: number | null = null;
         const events = processes.map((process, at): Event => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRandom } from "../../device/random.ts";
 import { checkHistory } from "./check-events.ts";
@@ -88,8 +88,8 @@ describe("the reason of the verdict", () => {
 });
 
 describe("the operations that show a contradiction", () => {
-  it("given one changed result that makes a history invalid, then the operations shown are few and contradictory by themselves", () => {
-    fc.assert(
+  it("given one changed result that makes a history invalid, then the operations shown are few and contradictory by themselves", async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = createRandom(seed);
         const mix = random.pick<RandomHistoryOptions["mix"]>([
@@ -160,8 +160,8 @@ describe("exactly once", () => {
     expect(isLinearizable(historyOf(drawn(drawing)).operations)).toBe(false);
   });
 
-  it("given correct histories, when counted, then no miscount is reported", () => {
-    fc.assert(
+  it("given correct histories, when counted, then no miscount is reported", async () => {
+    await fc.assert(
       fc.property(fc.integer(), fc.constantFrom("add" as const, "append" as const), (seed, op) => {
         const options = { ...busy, operations: 100, mix: { read: 1, [op]: 2 }, values: op === "add" ? 5 : 0 };
         const events = randomHistory(createRandom(seed), { ...options, indefinitePercent: 20 });

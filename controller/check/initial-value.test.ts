@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../../device/json.ts";
 import { createRandom } from "../../device/random.ts";
@@ -81,10 +81,10 @@ describe("another contradiction", () => {
   });
 });
 
-it("an initial value has the verdict of a write before the first event, also in a wrong history", () => {
+it("an initial value has the verdict of a write before the first event, also in a wrong history", async () => {
   const mix = { read: 3, write: 1, cas: 2, add: 1, delete: 1 };
   const settings = { clients: 3, keys: 1, operations: 6, values: 3, appendResults: true, mix };
-  fc.assert(
+  await fc.assert(
     fc.property(fc.nat(), fc.nat(2), (seed, value) => {
       const events = randomHistory(createRandom(seed), { ...settings, indefinitePercent: 20, failPercent: 10 });
       const write = { process: "first", op: "write", key: "k0", value, atUs: 0 } as const;

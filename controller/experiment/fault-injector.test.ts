@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRandom } from "../../device/random.ts";
 import { type Bench, cablesToSplit, parseBench, reachability } from "../../hardware/bench.ts";
@@ -53,8 +53,8 @@ describe("targets", () => {
     expect([...seen].toSorted()).toEqual(["pi-1", "pi-2", "pi-4", "pi-5"]);
   });
 
-  it("given a minority, then the other voters are a majority; given a majority, then they are not", () => {
-    fc.assert(
+  it("given a minority, then the other voters are a majority; given a majority, then they are not", async () => {
+    await fc.assert(
       fc.property(fc.subarray(boards, { minLength: 1 }), fc.nat(), (voters, seed) => {
         const now = { ...view, voters };
         const few = boardsOf({ kind: "minority" }, now, seed);
@@ -175,11 +175,11 @@ describe("the fault injector", () => {
     expect(injector.endAll()).toEqual([]);
   });
 
-  it("leaves nothing cut or down after any plan, whatever faults overlap", () => {
+  it("leaves nothing cut or down after any plan, whatever faults overlap", async () => {
     const kinds = fc.constantFrom("cut", "crash", "power-cut", "replace", "pause", "isolate", "flap");
     const target = fc.constantFrom("leader", "a follower", "minority", "all", "pi-1", "the next board");
     const fault = fc.record({ kind: kinds, target, at: fc.nat(9_000), lasts: fc.integer({ min: 100, max: 9_000 }) });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fault, { minLength: 1, maxLength: 8 }), fc.nat(), (all, seed) => {
         const lines = all.map(
           ({ kind, target: hit, at, lasts }) =>
@@ -233,9 +233,9 @@ describe("a split by cables", () => {
     expect(perform(["fault: isolate, target: all, at: 1s, for: 1s"])).toEqual(["1s", "2s"]);
   });
 
-  it("leaves no connection between boards of different groups", () => {
+  it("leaves no connection between boards of different groups", async () => {
     const groupOf = fc.array(fc.nat(2), { minLength: 5, maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(
         fc.constantFrom(fiveBoards, twoSwitches, builtInBench("inbox-per-board")),
         groupOf,

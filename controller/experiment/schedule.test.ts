@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { formatDurationUs } from "../../sim/kernel/duration.ts";
 import { parseExperiment } from "./experiment.ts";
@@ -78,8 +78,8 @@ describe("any plan", () => {
     { minLength: 1, maxLength: 6 },
   );
 
-  it("has increasing times, ends only what began, ends within the experiment, and has no more steps than counted", () => {
-    fc.assert(
+  it("has increasing times, ends only what began, ends within the experiment, and has no more steps than counted", async () => {
+    await fc.assert(
       fc.property(faults, (all) => {
         const lines = all.map(({ kind, at, every, lasts, times }) => {
           const repeated = every === null ? "" : `, every: ${every}ms${times === null ? "" : `, times: ${times}`}`;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { prefixBytes } from "../partitions/log/frames.ts";
 import { startFile } from "../partitions/log/names.ts";
@@ -18,7 +18,7 @@ function merge(replicas: readonly Replica[], { consumedOffset = 0, names = board
 
 const full = () => replicaOf("1111122222");
 
-test("whichever bits flip, a batch is kept if any replica has it, and is named otherwise", () => {
+test("whichever bits flip, a batch is kept if any replica has it, and is named otherwise", async () => {
   const flips = fc.uniqueArray(fc.tuple(fc.nat(9), fc.nat(frameBytes - 1)), { selector: ([batch]) => batch });
   const property = fc.property(fc.array(flips, { minLength: 1, maxLength: 3 }), (damage) => {
     const replicas = damage.map((own) => own.reduce((replica, flip) => replica.flip(...flip), full().commit(100)));
@@ -27,7 +27,7 @@ test("whichever bits flip, a batch is kept if any replica has it, and is named o
     const lost = Array.from(kept.matchAll(/-+/g), (gap) => `${10 * gap.index}..${10 * (gap.index + gap[0].length)}`);
     expect(merge(replicas)).toBe([kept.replace(/-+$/, ""), ...lost, isLost(9) ? "100.." : ""].join(" ").trim());
   });
-  fc.assert(property, { numRuns: 50 });
+  await fc.assert(property, { numRuns: 50 });
 });
 
 test.each([

@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { Duplex } from "node:stream";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { BoundedStream, type DisconnectReason } from "./bounded-stream.ts";
 import { brokerLimits } from "./broker-limits.ts";
@@ -40,7 +40,7 @@ describe("the broker's stream for one client", () => {
   test("given packets split anywhere, then every chunk ends with a complete packet, and no byte is missing", async () => {
     const sizes = fc.array(fc.integer({ min: 0, max: 400 }), { minLength: 1, maxLength: 8 });
     await fc.assert(
-      fc.asyncProperty(sizes, fc.integer({ min: 1, max: 500 }), async (bodies, pieceBytes) => {
+      fc.property(sizes, fc.integer({ min: 1, max: 500 }), async (bodies, pieceBytes) => {
         const { transport, stream } = open();
         const chunks: Buffer[] = [];
         stream.on("data", (chunk: Buffer) => chunks.push(chunk));

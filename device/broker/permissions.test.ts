@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { mayPublish, maySubscribe, type Principal, roleOf } from "./permissions.ts";
 
@@ -50,9 +50,9 @@ describe("permissions", () => {
     }
   });
 
-  test("given any two names, then neither publishes a message between boards as the other, or reads those of its gateways", () => {
+  test("given any two names, then neither publishes a message between boards as the other, or reads those of its gateways", async () => {
     const names = fc.constantFrom("pi-1", "pi-2", "controller", "ann");
-    fc.assert(
+    await fc.assert(
       fc.property(names, names, names, (publisher, to, from) => {
         const isOwnName = publisher === from && roleOf(principal(publisher)) === "board";
         expect(mayPublish(principal(publisher), `adrift/c/raft/${to}/${from}`, false)).toBe(isOwnName);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type PacketProblem, WholePackets } from "./whole-packets.ts";
 
@@ -25,9 +25,9 @@ function take(packets: WholePackets, bytes: Buffer, piece: number): Buffer | Pac
 }
 
 describe("limits on the length of packets", () => {
-  test("given packets within the limit, in any pieces, then exactly the complete ones are returned", () => {
+  test("given packets within the limit, in any pieces, then exactly the complete ones are returned", async () => {
     const bodies = fc.array(fc.integer({ min: 0, max: 20_000 }), { maxLength: 6 });
-    fc.assert(
+    await fc.assert(
       fc.property(bodies, fc.integer({ min: 1, max: 5_000 }), (sizes, piece) => {
         const bytes = Buffer.concat(sizes.map(packet));
         const unfinished = packet(200).subarray(0, 100);
@@ -38,8 +38,8 @@ describe("limits on the length of packets", () => {
     );
   });
 
-  test("given a packet that is too long, in any pieces, then its header is enough to reject it", () => {
-    fc.assert(
+  test("given a packet that is too long, in any pieces, then its header is enough to reject it", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.integer({ min: 0, max: 1_000 }), { maxLength: 4 }),
         fc.integer({ min: 1, max: 700 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { createRandom } from "../random.ts";
 import type { Outcome, Request } from "../transport/protocol.ts";
@@ -172,7 +172,7 @@ describe("lost, repeated and late replies", () => {
     const c = testClient({ attemptTimeoutUs: 100_000, attemptTimeoutUsMax: 400_000, deadlineUs: 10_000_000 });
     c.submit(readX);
     const pausesUs: number[] = [];
-    for (let lastUs = 0; pausesUs.length < 5; ) {
+    for (let lastUs = 0; pausesUs.length < 5;) {
       const nextUs = c.client.nextDeadlineUs() ?? 0;
       c.wait(nextUs - lastUs);
       pausesUs.push(nextUs - lastUs);
@@ -320,8 +320,8 @@ describe("many outstanding calls", () => {
     expect(c.latest()).toMatchObject({ request: lost + 9, firstPending: lost + 6 });
   });
 
-  it("given calls, answers and new leaders in any order, when time passes, then each call ends once, and the next deadline is always in the future", () => {
-    fc.assert(
+  it("given calls, answers and new leaders in any order, when time passes, then each call ends once, and the next deadline is always in the future", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.nat(5), { minLength: 1, maxLength: 60 }), (steps) => {
         const c = testClient({ outstandingMax: 8, attemptTimeoutUs: 10_000, retryDelayUs: 2_000, deadlineUs: 50_000 });
         const handles: number[] = [];

@@ -1,11 +1,11 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { joinBytes } from "../bytes.ts";
 import { FrameSplitter } from "./frames.ts";
 
-test("frames arrive whole and in order, wherever the stream is cut", () => {
+test("frames arrive whole and in order, wherever the stream is cut", async () => {
   const payloads = fc.array(fc.uint8Array({ maxLength: 20 }));
-  fc.assert(
+  await fc.assert(
     fc.property(payloads, fc.array(fc.nat(30), { size: "medium" }), (sent, cuts) => {
       const splitter = new FrameSplitter(20);
       let rest = joinBytes(sent.flatMap((payload) => [Uint8Array.of(0, 0, 0, payload.length), payload]));

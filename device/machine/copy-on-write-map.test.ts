@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it, vi } from "vitest";
 import { CopyOnWriteMap } from "./copy-on-write-map.ts";
 
 describe("a map with views", () => {
-  it("given any changes and views in any order, when the views are read at the end, then each has the state at its creation", () => {
-    fc.assert(
+  it("given any changes and views in any order, when the views are read at the end, then each has the state at its creation", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 200, size: "max" }), (steps) => {
         const map = new CopyOnWriteMap<number>();
         const model = new Map(crowded.slice(20).map((key) => [key, -1]));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Json } from "../json.ts";
 import { createKeyValue } from "./key-value.ts";
@@ -57,20 +57,23 @@ const machines = [
   { name: "tree", start: treeWithSession, empty: () => new Tree(), command: treeCommand },
 ];
 
-test.each(machines)("$name has the same size after a snapshot as after the commands", ({ start, empty, command }) => {
-  fc.assert(
-    fc.property(fc.array(command, { maxLength: 30, size: "max" }), (commands) => {
-      const machine = start();
-      for (const [at, one] of commands.entries()) machine.apply(one, { index: at + 2, timeMs: 0, client: "ann" });
-      const restored: Machine = empty();
-      for (const item of machine.snapshot()) restored.restore(item);
-      expect(restored.footprint?.sizeBytes()).toBe(machine.footprint?.sizeBytes());
-    }),
-  );
-});
+test.each(machines)(
+  "$name has the same size after a snapshot as after the commands",
+  async ({ start, empty, command }) => {
+    await fc.assert(
+      fc.property(fc.array(command, { maxLength: 30, size: "max" }), (commands) => {
+        const machine = start();
+        for (const [at, one] of commands.entries()) machine.apply(one, { index: at + 2, timeMs: 0, client: "ann" });
+        const restored: Machine = empty();
+        for (const item of machine.snapshot()) restored.restore(item);
+        expect(restored.footprint?.sizeBytes()).toBe(machine.footprint?.sizeBytes());
+      }),
+    );
+  },
+);
 
-test.each(machines)("$name grows by no more than it has announced, within the room", ({ start, command }) => {
-  fc.assert(
+test.each(machines)("$name grows by no more than it has announced, within the room", async ({ start, command }) => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(command, fc.nat(1_500)), { maxLength: 30, size: "max" }), (commands) => {
       const machine = start();
       const sizeBytes = (): number => machine.footprint?.sizeBytes() ?? Number.NaN;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../json.ts";
 import { createMachineHost, type MachineHost, type MachineHostOptions, type StatePart } from "./host.ts";
@@ -292,8 +292,8 @@ describe("invalid input", () => {
 const head = '{"index":1,"timeMs":1,"machines":["kv"]}';
 
 describe("a snapshot that is read while entries are applied", () => {
-  it("given any log, when a snapshot is taken half-way and read at the end, then it has the state of half-way", () => {
-    fc.assert(
+  it("given any log, when a snapshot is taken half-way and read at the end, then it has the state of half-way", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), fc.nat(60), (steps, half) => {
         const board = bench({ limits });
         let nowMs = 0;
@@ -330,7 +330,7 @@ describe("a snapshot that is read while entries are applied", () => {
 });
 
 describe("any log", () => {
-  it("given any entry, when it is encoded, then it is ASCII and decodes to the same", () => {
+  it("given any entry, when it is encoded, then it is ASCII and decodes to the same", async () => {
     const number = fc.maxSafeNat();
     const command = fc.record({
       kind: fc.constant("command" as const),
@@ -343,7 +343,7 @@ describe("any log", () => {
       timeMs: number,
     });
     const register = fc.record({ kind: fc.constant("register" as const), client: fc.string(), timeMs: number });
-    fc.assert(
+    await fc.assert(
       fc.property(fc.oneof(register, command), (entry) => {
         const data = encodeCommand(entry);
         expect(data).toMatch(/^[\0-\x7f]*$/);
@@ -353,8 +353,8 @@ describe("any log", () => {
     );
   });
 
-  it("given any log with retries, idle times and restarts, when it is applied, then results match a reference model", () => {
-    fc.assert(
+  it("given any log with retries, idle times and restarts, when it is applied, then results match a reference model", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep, { maxLength: 60 }), (steps) => {
         const [steady, restarted, slow] = [bench({ limits }), bench({ limits }), referenceTable()];
         let nowMs = 0;

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import type { Json } from "../json.ts";
 import { createKeyValue } from "./key-value.ts";
@@ -152,8 +152,8 @@ describe("snapshots", () => {
     expect(() => machine.restore(item)).toThrow(/not an item of kv's state/);
   });
 
-  it("given any commands, when a machine is restored half-way, then both give the same results and snapshots afterwards", () => {
-    fc.assert(
+  it("given any commands, when a machine is restored half-way, then both give the same results and snapshots afterwards", async () => {
+    await fc.assert(
       fc.property(fc.array(anyCommand, { maxLength: 30 }), fc.nat(30), (commands, half) => {
         const original = createKeyValue(small);
         let restored = createKeyValue(small);
@@ -168,8 +168,8 @@ describe("snapshots", () => {
     );
   });
 
-  it("given any commands, when applied, then results and values match a reference model", () => {
-    fc.assert(
+  it("given any commands, when applied, then results and values match a reference model", async () => {
+    await fc.assert(
       fc.property(fc.array(anyCommand, { maxLength: 30 }), (commands) => {
         const kv = numbered();
         const model = new Map<string, Json>();

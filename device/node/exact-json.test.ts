@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { keyOf, magnitudeOf, numberOf, parseExact, stringifyExact } from "./exact-json.ts";
 
@@ -11,8 +11,8 @@ test.each([
   expect(stringifyExact(parseExact(text))).toBe(text);
 });
 
-test("what JavaScript has written is read as plain values", () => {
-  fc.assert(
+test("what JavaScript has written is read as plain values", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const text = JSON.stringify(value);
       expect(parseExact(text)).toEqual(JSON.parse(text));
@@ -21,8 +21,8 @@ test("what JavaScript has written is read as plain values", () => {
   );
 });
 
-test("whole numbers of any size keep their value", () => {
-  fc.assert(
+test("whole numbers of any size keep their value", async () => {
+  await fc.assert(
     fc.property(fc.bigInt(), (whole) => {
       expect(BigInt(magnitudeOf(numberOf(String(whole))))).toBe(whole);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import {
   isJoint,
@@ -45,8 +45,8 @@ function subsets(members: readonly MemberId[]): readonly (readonly MemberId[])[]
 }
 
 describe.each(kinds)("quorums of %s, against trying all subsets", (_kind, configurations) => {
-  test("votes win exactly when a majority of every group agrees", () => {
-    fc.assert(
+  test("votes win exactly when a majority of every group agrees", async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(everyone), (configuration, agreeing) => {
         expect(isQuorum(configuration, rules, (voter) => agreeing.includes(voter))).toBe(
           slowIsQuorum(configuration, agreeing),
@@ -55,8 +55,8 @@ describe.each(kinds)("quorums of %s, against trying all subsets", (_kind, config
     );
   });
 
-  test("votes are lost exactly when the voters that have not refused are no longer a quorum", () => {
-    fc.assert(
+  test("votes are lost exactly when the voters that have not refused are no longer a quorum", async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(everyone), (configuration, refusing) => {
         const rest = everyone.filter((member) => !refusing.includes(member));
         expect(isQuorumLost(configuration, rules, (voter) => refusing.includes(voter))).toBe(
@@ -66,8 +66,8 @@ describe.each(kinds)("quorums of %s, against trying all subsets", (_kind, config
     );
   });
 
-  test("the number reached is the highest that a quorum has reached or passed", () => {
-    fc.assert(
+  test("the number reached is the highest that a quorum has reached or passed", async () => {
+    await fc.assert(
       fc.property(configurations, fc.array(fc.nat(12), { minLength: 7, maxLength: 7 }), (configuration, numbers) => {
         const reached = (voter: MemberId): number => numbers[everyone.indexOf(voter)] ?? 0;
         const slow = Array.from({ length: 13 }, (_, number) => number).filter((number) =>
@@ -81,8 +81,8 @@ describe.each(kinds)("quorums of %s, against trying all subsets", (_kind, config
     );
   });
 
-  test("any two quorums share a voter", () => {
-    fc.assert(
+  test("any two quorums share a voter", async () => {
+    await fc.assert(
       fc.property(configurations, fc.subarray(everyone), fc.subarray(everyone), (configuration, one, other) => {
         const both = [one, other].every((members) =>
           isQuorum(configuration, rules, (voter) => members.includes(voter)),
@@ -130,8 +130,8 @@ const target = fc.tuple(group, fc.subarray(everyone)).map(([voters, learners]) =
 const settled = target.map(({ voters, learners }) => simpleConfiguration(voters, learners));
 
 describe("planning a change", () => {
-  test("for any change, quorums of one configuration and the next share a voter", () => {
-    fc.assert(
+  test("for any change, quorums of one configuration and the next share a voter", async () => {
+    await fc.assert(
       fc.property(settled, target, fc.boolean(), fc.subarray(everyone), (current, wanted, autoLeave, quorum) => {
         const planned = planChange(current, wanted, autoLeave);
         if (!planned.ok) return;
@@ -145,8 +145,8 @@ describe("planning a change", () => {
     );
   });
 
-  test("every change ends with the requested voters and learners", () => {
-    fc.assert(
+  test("every change ends with the requested voters and learners", async () => {
+    await fc.assert(
       fc.property(settled, target, fc.boolean(), (current, wanted, autoLeave) => {
         const planned = planChange(current, wanted, autoLeave);
         if (!planned.ok) return;
@@ -156,8 +156,8 @@ describe("planning a change", () => {
     );
   });
 
-  test("an intermediate configuration keeps every remaining member, and no member is both a voter and a learner", () => {
-    fc.assert(
+  test("an intermediate configuration keeps every remaining member, and no member is both a voter and a learner", async () => {
+    await fc.assert(
       fc.property(settled, target, (current, wanted) => {
         const planned = planChange(current, wanted, true);
         if (!planned.ok) return;

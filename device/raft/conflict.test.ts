@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { entriesOf } from "./messages.ts";
@@ -73,8 +73,8 @@ function growing(from: Term, steps: readonly number[], stride: number): readonly
 }
 
 describe("fast back-up on conflict", () => {
-  test("for any two logs that obey log matching, the leader finds the last common entry and the follower ends with the leader's log", () => {
-    fc.assert(
+  test("for any two logs that obey log matching, the leader finds the last common entry and the follower ends with the leader's log", async () => {
+    await fc.assert(
       fc.property(pairOfLogs, fc.constantFrom(...replicationKinds), ({ leader, follower }, replication) => {
         const { cluster, asked } = replicateLogs(leader, follower, replication);
         const [a, b] = [cluster.raft("a"), cluster.raft("b")];
@@ -86,8 +86,8 @@ describe("fast back-up on conflict", () => {
     );
   });
 
-  test("it needs no more probes than a search entry by entry, and about one for each term that differs", () => {
-    fc.assert(
+  test("it needs no more probes than a search entry by entry, and about one for each term that differs", async () => {
+    await fc.assert(
       fc.property(pairOfLogs, ({ leader, follower }) => {
         const { asked } = replicateLogs(leader, follower);
         const from = agreement(leader, follower);

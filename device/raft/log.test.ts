@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { commandBytes, Log, type RecoveredLog, sizeOf } from "./log.ts";
@@ -174,14 +174,14 @@ describe("pending saves", () => {
     expect([log.durableIndex, log.lastPendingSave]).toEqual([2, null]);
   });
 
-  test("for any appends, truncations and saves, the disk has every entry that the log considers durable", () => {
+  test("for any appends, truncations and saves, the disk has every entry that the log considers durable", async () => {
     const step = fc.oneof(
       { weight: 3, arbitrary: fc.constant("append" as const) },
       { weight: 1, arbitrary: fc.constant("truncate" as const) },
       { weight: 2, arbitrary: fc.constant("save" as const) },
       { weight: 2, arbitrary: fc.constant("saved" as const) },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(step, fc.nat(3)), { maxLength: 60 }), (steps) => {
         const log = logOf();
         const copies: { readonly id: number; readonly entries: readonly Entry[] }[] = [];

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "./configuration.ts";
 import { rules } from "./rules.ts";
@@ -66,8 +66,8 @@ describe("votes", () => {
     expect(rules.isLogUpToDate(2, 6, 2, 5)).toBe(true);
   });
 
-  test("of any two logs at least one is up to date for the other, and both only if they end alike", () => {
-    fc.assert(
+  test("of any two logs at least one is up to date for the other, and both only if they end alike", async () => {
+    await fc.assert(
       fc.property(term, index, term, index, (termA, indexA, termB, indexB) => {
         const [forB, forA] = [
           rules.isLogUpToDate(termA, indexA, termB, indexB),
@@ -197,8 +197,8 @@ describe("reads", () => {
     expect([true, false].map(rules.isLeaseForfeited)).toEqual([true, false]);
   });
 
-  test("a lease ends before any follower's protection can, with the maximum clock drift", () => {
-    fc.assert(
+  test("a lease ends before any follower's protection can, with the maximum clock drift", async () => {
+    await fc.assert(
       fc.property(
         fc.nat(10_000_000),
         fc.integer({ min: 1000, max: 5_000_000 }),

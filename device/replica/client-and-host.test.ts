@@ -3,7 +3,7 @@
  * effect at most once, and the outcomes reported to the clients must be correct.
  */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type CallOutcome, createClient } from "../client/client.ts";
 import { type KeyValueOperation, keyValueCall } from "../client/key-value-call.ts";
@@ -15,8 +15,8 @@ import { createRandom, type Random } from "../random.ts";
 import type { Outcome, Request } from "../transport/protocol.ts";
 
 describe("clients and the host over a bad channel", () => {
-  it("given any losses, copies, delays, restarts and expiries, when all calls have ended, then every reported outcome is correct", () => {
-    fc.assert(
+  it("given any losses, copies, delays, restarts and expiries, when all calls have ended, then every reported outcome is correct", async () => {
+    await fc.assert(
       fc.property(fc.nat(), (seed) => {
         expect(wrongOutcomes(simulate(seed, sessionRules))).toEqual([]);
       }),

@@ -1,6 +1,6 @@
 /** Recovery after power cuts and after damage by a failing disk. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { crc32c } from "../crc32c.ts";
 import type { Entry, HardState } from "../raft/types.ts";
@@ -130,10 +130,10 @@ describe("a power cut during a flush", () => {
     expect(seen.size).toBeGreaterThan(4);
   });
 
-  test("given sectors that reached the disk in any order, then all acknowledged entries are recovered", () => {
+  test("given sectors that reached the disk in any order, then all acknowledged entries are recovered", async () => {
     const { disk, flushedBytes, bytes } = interrupted();
-    const sectors = fc.infiniteStream(fc.boolean());
-    fc.assert(
+    const sectors = fc.iterator(fc.boolean(), { minLength: Infinity });
+    await fc.assert(
       fc.property(sectors, fc.integer({ min: 1, max: 64 }), (kept, sectorBytes) => {
         const torn = bytes.slice();
         for (let start = flushedBytes; start < torn.length; start += sectorBytes) {
@@ -145,9 +145,9 @@ describe("a power cut during a flush", () => {
     );
   });
 
-  test("given any garbage instead of the unflushed bytes, then all acknowledged entries are recovered", () => {
+  test("given any garbage instead of the unflushed bytes, then all acknowledged entries are recovered", async () => {
     const { disk, flushedBytes, bytes } = interrupted();
-    fc.assert(
+    await fc.assert(
       fc.property(fc.uint8Array({ maxLength: 200 }), (garbage) => {
         recoveredFrom(disk, Uint8Array.from([...bytes.subarray(0, flushedBytes), ...garbage]));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { createFirstMachines } from "../machine/first-machines.ts";
 import { contentLabels } from "../machine/labels.ts";
@@ -16,9 +16,9 @@ const commandFor = (machine, client = "c") =>
 const entryFor = (machine, index) => ({ kind: "command", index, term: 1, data: commandFor(machine) });
 const labelOf = (disk) => decodeBootRecord(disk.files.get("boot")).label;
 
-test("the machine of a command is found whatever the client is called", () => {
+test("the machine of a command is found whatever the client is called", async () => {
   const names = fc.oneof(fc.string(), fc.constant('","session":1,"request":1,"firstPending":1,"machine":"kv'));
-  fc.assert(fc.property(names, (client) => machineOfCommand(commandFor("cache", client)) === "cache"));
+  await fc.assert(fc.property(names, (client) => machineOfCommand(commandFor("cache", client)) === "cache"));
   expect(machineOfCommand(encodeCommand({ kind: "upkeep", machine: "topics", command: 1, timeMs: 0 }))).toBe("topics");
 });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Entry } from "../raft/types.ts";
 import { createRecordBuffer, encodeRecord, findRecord, type LogRecord, readRecord } from "./record.ts";
@@ -32,8 +32,8 @@ const record: fc.Arbitrary<LogRecord> = fc.oneof(
   fc.record({ type: fc.constant("mark" as const) }),
 );
 
-test("any sequence of records is read back unchanged", () => {
-  fc.assert(
+test("any sequence of records is read back unchanged", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.tuple(record, whole, whole), { maxLength: 8 }), fc.nat(200), (records, blockBytes) => {
       const buffer = createRecordBuffer(blockBytes);
       for (const [written, sequence, flushedThrough] of records) buffer.write(written, sequence, flushedThrough);

@@ -1,5 +1,5 @@
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { parse } from "yaml";
 import * as z from "zod";
@@ -47,22 +47,22 @@ type Kind = {
 const kinds: readonly Kind[] = [
   {
     message: "requests",
-    samples: samplesOf(requestEnvelope("controller")).map(encodeRequests),
+    samples: (await samplesOf(requestEnvelope("controller"))).map(encodeRequests),
     decode: (text) => decodeRequests(text, { client: "controller" }),
   },
   {
     message: "replies",
-    samples: samplesOf(replyEnvelope("alice")).map(encodeReplies),
+    samples: (await samplesOf(replyEnvelope("alice"))).map(encodeReplies),
     decode: (text) => decodeReplies(text, { client: "alice" }),
   },
   {
     message: "status",
-    samples: samplesOf(statusEnvelope).map((envelope) => encodeStatus({ ...envelope, from: "pi-1" })),
+    samples: (await samplesOf(statusEnvelope)).map((envelope) => encodeStatus({ ...envelope, from: "pi-1" })),
     decode: (text) => decodeStatus(text, { board: "pi-1" }),
   },
   {
     message: "event",
-    samples: samplesOf(eventEnvelope).map((envelope) => encodeEvent({ ...envelope, from: "pi-1" })),
+    samples: (await samplesOf(eventEnvelope)).map((envelope) => encodeEvent({ ...envelope, from: "pi-1" })),
     decode: (text) => decodeEvent(text, { board: "pi-1" }),
   },
 ];
@@ -130,8 +130,8 @@ test("a payload between gateways begins with a line that matches the schema, as 
   expect(schemaOf("gatewayFirstLine").safeParse(JSON.parse(head)).error).toBe(undefined);
 });
 
-describe("payloads of raft", () => {
-  const envelopes = samplesOf(peerEnvelope);
+describe("payloads of raft", async () => {
+  const envelopes = await samplesOf(peerEnvelope);
 
   test.each(components.messages["raft"]?.["x-examples"]?.map((text, at) => [at + 1, text] as const) ?? [])(
     "example %i is valid for the schema and the code",
@@ -204,7 +204,7 @@ function schemaOf(name: string): z.ZodType {
   return z.fromJSONSchema({ $ref: `#/$defs/${name}`, $defs: schemas });
 }
 
-function samplesOf<Value>(arbitrary: fc.Arbitrary<Value>): readonly Value[] {
+function samplesOf<Value>(arbitrary: fc.Arbitrary<Value>): Promise<readonly Value[]> {
   return fc.sample(arbitrary, { numRuns: inject("isThorough") ? 400 : 100 });
 }
 

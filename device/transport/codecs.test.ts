@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Append, Entry } from "../raft/types.ts";
 import type { Decoded } from "./decoded.ts";
@@ -15,8 +15,8 @@ import { decodeStatus, encodeStatus } from "./status-codec.ts";
 const numRuns = 200;
 
 describe("encoded payloads are ASCII and decode to the same value", () => {
-  test("between boards", () => {
-    fc.assert(
+  test("between boards", async () => {
+    await fc.assert(
       fc.property(peerEnvelope, ({ envelope, to }) => {
         const text = peerText(envelope);
         expectAscii(text);
@@ -26,8 +26,8 @@ describe("encoded payloads are ASCII and decode to the same value", () => {
     );
   });
 
-  test.each(["alice", "controller"])("as requests of %s", (client) => {
-    fc.assert(
+  test.each(["alice", "controller"])("as requests of %s", async (client) => {
+    await fc.assert(
       fc.property(requestEnvelope(client), (envelope) => {
         const text = encodeRequests(envelope);
         expectAscii(text);
@@ -37,8 +37,8 @@ describe("encoded payloads are ASCII and decode to the same value", () => {
     );
   });
 
-  test("as replies", () => {
-    fc.assert(
+  test("as replies", async () => {
+    await fc.assert(
       fc.property(replyEnvelope("alice"), (envelope) => {
         const text = encodeReplies(envelope);
         expectAscii(text);
@@ -48,8 +48,8 @@ describe("encoded payloads are ASCII and decode to the same value", () => {
     );
   });
 
-  test("as a status", () => {
-    fc.assert(
+  test("as a status", async () => {
+    await fc.assert(
       fc.property(statusEnvelope, (envelope) => {
         const text = encodeStatus(envelope);
         expectAscii(text);
@@ -59,8 +59,8 @@ describe("encoded payloads are ASCII and decode to the same value", () => {
     );
   });
 
-  test("as an event", () => {
-    fc.assert(
+  test("as an event", async () => {
+    await fc.assert(
       fc.property(eventEnvelope, (envelope) => {
         const text = encodeEvent(envelope);
         expectAscii(text);

@@ -1,6 +1,6 @@
 /** Arbitrary valid payloads, for property tests and as a basis for mutations. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { anyText } from "../any-text.suite.ts";
 import type { Append, Configuration, Entry } from "../raft/types.ts";
 import type {

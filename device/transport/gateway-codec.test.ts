@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { decodeGateway, encodeGatewayHead, type GatewayEnvelope } from "./gateway-codec.ts";
 
@@ -9,8 +9,8 @@ const envelopeWith = (body: Uint8Array, text = ""): GatewayEnvelope => {
 const encode = (envelope: GatewayEnvelope): Uint8Array =>
   Uint8Array.from(Buffer.concat([Buffer.from(encodeGatewayHead(envelope), "latin1"), envelope.body]));
 
-test("any header and any bytes arrive unchanged", () => {
-  fc.assert(
+test("any header and any bytes arrive unchanged", async () => {
+  await fc.assert(
     fc.property(fc.uint8Array(), fc.string({ unit: "binary" }), (body, text) => {
       const envelope = envelopeWith(body, text);
       expect(decodeGateway(encode(envelope), route)).toEqual({ ok: true, value: envelope });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { Inbound, type InboundHandlers } from "../board/links/inbound.ts";
 import { crc32cOfText } from "../crc32c.ts";
@@ -62,9 +62,9 @@ const oddities = [
 ];
 
 describe("given a board that has received valid payloads", () => {
-  test("when damaged, replayed and misdirected ones arrive, then none is accepted and every one is counted", () => {
+  test("when damaged, replayed and misdirected ones arrive, then none is accepted and every one is counted", async () => {
     const { inbound, drops, passed } = receivingBoard();
-    const real = realPayloads();
+    const real = await realPayloads();
     for (const payload of real)
       inbound.take("main", "adrift/bench/raft/pi-2/pi-1", Buffer.from(payload, "latin1"), false);
     expect(passed).toEqual({ peer: real.length, requests: 0, gone: 0 });
@@ -80,11 +80,11 @@ describe("given a board that has received valid payloads", () => {
     expect(reasons).toEqual(["oversized", "malformed", "version", "checksum", "foreign", "repeated"]);
   });
 
-  test("when arbitrary bytes arrive on any topic, then none are accepted", () => {
+  test("when arbitrary bytes arrive on any topic, then none are accepted", async () => {
     const { inbound, drops, passed } = receivingBoard();
     const payload = fc.oneof(fc.uint8Array({ maxLength: 200 }), fc.json().map(asBytes), fc.string().map(asBytes));
     let count = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(payload, fc.oneof(fc.constantFrom(...topics), fc.string()), (bytes, topic) => {
         inbound.take("main", topic, Buffer.from(bytes), false);
         count += 1;
@@ -97,9 +97,9 @@ describe("given a board that has received valid payloads", () => {
 });
 
 describe("given invalid payloads with a correct checksum", () => {
-  test("accepted payloads are well-formed: they can be encoded and decoded again", () => {
+  test("accepted payloads are well-formed: they can be encoded and decoded again", async () => {
     const random = createRandom("sealed payloads");
-    const real = realPayloads();
+    const real = await realPayloads();
     let passed = 0;
     for (let round = 0; round < rounds; round += 1) {
       const decoded = decodePeer(sealed(mutated(random, real)), { from: "pi-1", to: me });
@@ -115,11 +115,11 @@ describe("given invalid payloads with a correct checksum", () => {
 });
 
 describe("given clients that send almost valid requests", () => {
-  test("accepted payloads are well-formed: they can be encoded and decoded again", () => {
+  test("accepted payloads are well-formed: they can be encoded and decoded again", async () => {
     const random = createRandom("requests");
     const real = [
-      ...fc.sample(requestEnvelope("alice"), { numRuns: 50 }),
-      ...fc.sample(requestEnvelope("controller"), { numRuns: 50 }),
+      ...(await fc.sample(requestEnvelope("alice"), { numRuns: 50 })),
+      ...(await fc.sample(requestEnvelope("controller"), { numRuns: 50 })),
     ].map(encodeRequests);
     let passed = 0;
     for (let round = 0; round < rounds; round += 1) {
@@ -157,8 +157,8 @@ function receivingBoard() {
 }
 
 /** Valid payloads from pi-1 to pi-2, in order. */
-function realPayloads(): readonly string[] {
-  const samples = fc.sample(peerEnvelope, { numRuns: 400 });
+async function realPayloads(): Promise<readonly string[]> {
+  const samples = await fc.sample(peerEnvelope, { numRuns: 400 });
   return samples
     .filter(({ envelope, to }) => envelope.from === "pi-1" && to === me)
     .filter(({ envelope }) => peerText(envelope).length < 700)

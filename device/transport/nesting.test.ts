@@ -1,13 +1,13 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isNestedDeeper } from "./nesting.ts";
 
-test("given any JSON, then its depth is counted, without brackets in strings", () => {
+test("given any JSON, then its depth is counted, without brackets in strings", async () => {
   const key = fc.string({ unit: fc.constantFrom("[", "{", "}", "]", '"', "\\", "a") });
   const { json } = fc.letrec((tie) => ({
     json: fc.oneof(key, fc.array(tie("json"), { maxLength: 3 }), fc.dictionary(key, tie("json"), { maxKeys: 3 })),
   }));
-  fc.assert(
+  await fc.assert(
     fc.property(json, (value) => {
       const text = JSON.stringify(value);
       const depth = depthOf(value);

@@ -16,8 +16,7 @@ export type GateTest = { readonly part: string; readonly file: string };
 
 /** `because` is a changed file whose effect is unknown. */
 export type Selection =
-  | { readonly kind: "all"; readonly because: string }
-  | { readonly kind: "some"; readonly tests: readonly GateTest[] };
+  { readonly kind: "all"; readonly because: string } | { readonly kind: "some"; readonly tests: readonly GateTest[] };
 
 /** The command, which imports all other modules. A test that is about it runs after any change to a module. */
 const command = "controller/cli";

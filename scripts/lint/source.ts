@@ -62,7 +62,7 @@ export function specifierOf(node: Node): StringLiteral | null {
   if (node.type === "CallExpression" && isIdentifier(node.callee, { name: "require" })) {
     return node.arguments.find((each) => each.type === "StringLiteral") ?? null;
   }
-  const named = node.type === "TSImportType" ? node.argument : "source" in node ? node.source : null;
+  const named = "source" in node ? node.source : null;
   return named?.type === "StringLiteral" ? named : null;
 }
 

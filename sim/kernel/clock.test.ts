@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BoardClock, driftPpmMax } from "./clock.ts";
 
@@ -41,8 +41,8 @@ describe("a board's clocks", () => {
     expect(() => clock.setDrift(0, 0.5)).toThrow(RangeError);
   });
 
-  it("over a year, they agree with arithmetic on unlimited integers", () => {
-    fc.assert(
+  it("over a year, they agree with arithmetic on unlimited integers", async () => {
+    await fc.assert(
       fc.property(fc.nat(365 * dayUs), drifts, (elapsedUs, driftPpm) => {
         const clock = new BoardClock(0, 0, 0);
         clock.setDrift(0, driftPpm);
@@ -53,8 +53,8 @@ describe("a board's clocks", () => {
     );
   });
 
-  it("they wake a board exactly at its deadline, never earlier", () => {
-    fc.assert(
+  it("they wake a board exactly at its deadline, never earlier", async () => {
+    await fc.assert(
       fc.property(
         fc.nat(dayUs),
         fc.nat(dayUs),
@@ -72,8 +72,8 @@ describe("a board's clocks", () => {
     );
   });
 
-  it("they never go back, whatever the drift", () => {
-    fc.assert(
+  it("they never go back, whatever the drift", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(3_000_000), drifts), { maxLength: 20 }), (changes) => {
         const clock = new BoardClock(0, 0, 0);
         let worldUs = 0;

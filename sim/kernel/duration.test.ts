@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { formatDurationUs, isDuration, parseDurationUs } from "./duration.ts";
 
@@ -46,8 +46,8 @@ it.each([
   expect(isDuration(text)).toBe(false);
 });
 
-it("a formatted duration parses to the same duration", () => {
-  fc.assert(
+it("a formatted duration parses to the same duration", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: -100_000_000_000, max: 100_000_000_000 }), (us) => {
       expect(parseDurationUs(formatDurationUs(us))).toBe(us);
     }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { Fingerprint } from "./fingerprint.ts";
 
@@ -45,9 +45,9 @@ describe("the fingerprint of a run", () => {
     expect(fingerprint.digest()).toBe(fingerprintOf(1, 2));
   });
 
-  it("differs for any two different lists of numbers", () => {
+  it("differs for any two different lists of numbers", async () => {
     const numbers = fc.array(fc.maxSafeInteger(), { maxLength: 5 });
-    fc.assert(
+    await fc.assert(
       fc.property(numbers, numbers, (one, other) => {
         expect(fingerprintOf(...one) === fingerprintOf(...other)).toBe(JSON.stringify(one) === JSON.stringify(other));
       }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { EventQueue, noTicket } from "./queue.ts";
 
@@ -47,12 +47,12 @@ describe("the event queue", () => {
     expect(() => queue.at(Number.NaN, () => {})).toThrow(RangeError);
   });
 
-  it("behaves like a sorted list for any events scheduled and cancelled", () => {
+  it("behaves like a sorted list for any events scheduled and cancelled", async () => {
     const events = fc.array(
       fc.record({ inUs: fc.nat(50), cancels: fc.option(fc.nat(400), { nil: null }), children: fc.nat(3) }),
       { minLength: 1, maxLength: 400 },
     );
-    fc.assert(
+    await fc.assert(
       fc.property(events, (plan) => {
         expect(runOnQueue(plan)).toEqual(runOnList(plan));
       }),

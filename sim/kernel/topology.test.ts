@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseBench, reachability } from "../../hardware/bench.ts";
 import { Topology } from "./topology.ts";
@@ -32,10 +32,10 @@ function pairs(topology: Topology): string[] {
 }
 
 describe("reachability", () => {
-  it("agrees with the graph of the bench for any cut cables and nodes without power", () => {
+  it("agrees with the graph of the bench for any cut cables and nodes without power", async () => {
     const cables = bench.cables.map((cable) => cable.name);
     const down = ["a", "b", "c", "d", "broker", "left", "right"];
-    fc.assert(
+    await fc.assert(
       fc.property(fc.subarray(cables), fc.subarray(down), (cutCables, downNodes) => {
         const topology = new Topology(bench);
         for (const cable of cutCables) topology.cut(cable, "both");

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import type { Random } from "../../device/random.ts";
 import { createRandom } from "../../device/random.ts";
@@ -125,8 +125,8 @@ describe("a campaign of random faults", () => {
     for (const [name, count] of Object.entries({ ...others, ...lost })) expect([name, count > 0]).toEqual([name, true]);
   });
 
-  it("when all faults are healed, ends with all endpoints connected, all messages delivered, and no pending event", () => {
-    fc.assert(
+  it("when all faults are healed, ends with all endpoints connected, all messages delivered, and no pending event", async () => {
+    await fc.assert(
       fc.property(fc.nat(), options, (seed, chosen) => {
         const campaign = new Campaign(seed, chosen);
         const { scenario } = campaign;
@@ -157,8 +157,8 @@ describe("a campaign of random faults", () => {
     );
   });
 
-  it("without noise and stale replay, never duplicates or reorders messages", () => {
-    fc.assert(
+  it("without noise and stale replay, never duplicates or reorders messages", async () => {
+    await fc.assert(
       fc.property(fc.nat(), fc.boolean(), (seed, persistentSessions) => {
         const campaign = new Campaign(seed, { persistentSessions });
         campaign.scenario.network.setNoise = () => {};

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { parseBench } from "../../hardware/bench.ts";
 import { NetworkScenario } from "./scenario.fixture.ts";
@@ -33,9 +33,9 @@ describe("a network without faults", () => {
     expect(scenario.network.counters).toMatchObject({ published: 100, delivered: 100 });
   });
 
-  it("keeps the order of messages from one sender to one receiver", () => {
+  it("keeps the order of messages from one sender to one receiver", async () => {
     const scenario = new NetworkScenario(fiveBoards);
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(4), fc.nat(4), fc.nat(300)), { maxLength: 100 }), (messages) => {
         scenario.events.length = 0;
         const sent: string[] = [];

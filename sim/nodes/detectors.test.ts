@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { eventuallyPerfectDetector, heartbeatDetector, heartbeatMs } from "../../device/algorithms/detector/index.ts";
 import type { Program } from "../../device/node/index.ts";
@@ -45,9 +45,9 @@ test.each([150, 400, 900])("a timeout of %i ms fails at each longer pause, unles
   expect(mistakesOf(eventuallyPerfectDetector(timeoutMs), pausesMs)).toBe(1);
 });
 
-test("pauses of up to a second mislead the eventually perfect detector at most at 150, 300 and 600 ms", () => {
+test("pauses of up to a second mislead the eventually perfect detector at most at 150, 300 and 600 ms", async () => {
   const pauses = fc.array(fc.integer({ min: 1, max: 1_000 }), { minLength: 10 });
-  fc.assert(
+  await fc.assert(
     fc.property(pauses, (pausesMs) => mistakesOf(eventuallyPerfectDetector(150), pausesMs) <= 3),
     { numRuns: 20 },
   );

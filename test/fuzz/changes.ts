@@ -14,6 +14,9 @@ export type Change = Span & {
   readonly replacement: string;
 };
 
+/** The figures in docs/performance.md were measured without these kinds. To add one, measure them again. */
+const unmeasured = ["BitwiseOperator", "CallExpression"];
+
 /** A change without its name. */
 export type Edit = Span & { readonly replacement: string };
 
@@ -31,7 +34,8 @@ export async function changesOf(source: Source): Promise<readonly Change[]> {
     const start = offsetOf(text, location.start.line + 1, location.start.column);
     const end = offsetOf(text, location.end.line + 1, location.end.column);
     const isMessage = mutatorName === "StringLiteral" && text.slice(start, end).includes(" ");
-    if (isMessage || assertions.some((each) => contains(each, { start, end }))) return [];
+    if (isMessage || unmeasured.includes(mutatorName) || assertions.some((each) => contains(each, { start, end })))
+      return [];
     // Another operator may bind less tightly than those around it.
     const replacement = ["LogicalOperator", "ArithmeticOperator"].includes(mutatorName) ? `(${code})` : code;
     return [{ start, end, replacement }];

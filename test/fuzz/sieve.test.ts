@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, it } from "vitest";
 import { Sieve } from "./sieve.ts";
 
@@ -26,7 +26,7 @@ async function sift(changeCount, caseCount, fails) {
 it("for any faults, also those that need several changes, the survivors are the changes that pass every case alone", async () => {
   const fault = fc.record({ needs: fc.uniqueArray(fc.nat(11), { minLength: 1, maxLength: 3 }), at: fc.nat(7) });
   await fc.assert(
-    fc.asyncProperty(fc.array(fault), async (faults) => {
+    fc.property(fc.array(fault), async (faults) => {
       const fails = (changes, each) =>
         faults.some(({ needs, at }) => at === each && needs.every((change) => changes.includes(change)));
       const { survivors, caught } = await sift(12, 8, fails);

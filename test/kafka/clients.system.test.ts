@@ -250,7 +250,7 @@ describe.concurrent("administration", () => {
     await expect.poll(() => admin.listTopics(), slowly).not.toContain(topic);
   });
 
-  test.skipIf(platformatic.isMissing)("@platformatic/kafka", async ({ expect, onTestFinished }) => {
+  test("@platformatic/kafka", async ({ expect, onTestFinished }) => {
     const { Admin } = await loadPlatformatic();
     const admin = new Admin(platformaticOptions(log));
     onTestFinished(() => admin.close());

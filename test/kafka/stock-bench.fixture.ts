@@ -8,7 +8,7 @@ import { decodeResponse, encodeRequest } from "../../device/gateway/kafka/codec/
 import { kafka } from "../../device/gateway/kafka/protocol.ts";
 import { batchesIn, type Compression } from "../../device/partitions/batch/index.ts";
 import { controllerNode, parseBench } from "../../hardware/bench.ts";
-import { kafkajsAt, loadPlatformatic, platformatic, type Sent, type Target } from "./stock-clients.fixture.ts";
+import { kafkajsAt, loadPlatformatic, type Sent, type Target } from "./stock-clients.fixture.ts";
 
 /** Three boards. */
 export const bench = parseBench("boards: 3\ntiming: sd-card\nprotocols: { kafka: {} }", "bench.yaml");
@@ -25,7 +25,7 @@ export type EventLog = Target & {
 /** Starts the bench, with the keys in a folder and a client's files among them, if they are given. */
 export async function startEventLog(folder: string | null = null, keys: Target["keys"] = null): Promise<EventLog> {
   // Loading it blocks this process, which forwards the boards' traffic. Later, that could cause an election.
-  if (!platformatic.isMissing) await loadPlatformatic();
+  await loadPlatformatic();
   const local = await startLocalBench({ bench, folder: null, forwarders: true, keys: folder });
   const servers = (await local.addressesFor(kafka, controllerNode)).map(({ host, port }) => `${host}:${port}`);
   const admin = kafkajsAt({ servers, keys }).admin();

@@ -5,7 +5,7 @@ import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { createInterface } from "node:readline";
-import { fileURLToPath, pathToFileURL } from "node:url";
+import { fileURLToPath } from "node:url";
 import kafkajsModule from "kafkajs";
 import type { keyFiles } from "../../device/mqtt/read-keys.ts";
 import type { Compression } from "../../device/partitions/batch/index.ts";
@@ -186,9 +186,9 @@ export const kafkajs: Library = {
   },
 };
 
-/** Loads `@platformatic/kafka`. It is installed apart, in `clients`, because its dependencies demand Node 22. */
+/** Loads `@platformatic/kafka`, which takes a while and which few tests need. */
 export function loadPlatformatic() {
-  return import(pathToFileURL(createRequire(scriptPath("package.json")).resolve("@platformatic/kafka")).href);
+  return import("@platformatic/kafka");
 }
 
 /** The options with which `@platformatic/kafka` reaches the boards. */
@@ -199,9 +199,8 @@ export function platformaticOptions(target: Target) {
 
 export const platformatic: Library = {
   name: "@platformatic/kafka",
-  isMissing: lacks(scriptPath("node_modules/@platformatic/kafka")),
-  // It takes zstd from Node, which has it from version 22 on.
-  compressions: all.slice(0, 4),
+  isMissing: false,
+  compressions: all,
   async write(target, topic, records, writing = plain) {
     const { Producer, stringSerializers } = await loadPlatformatic();
     const producer = new Producer({ ...platformaticOptions(target), ...writing, serializers: stringSerializers });

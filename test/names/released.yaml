@@ -2,7 +2,7 @@
 
 JSON of bench: [adrift, interrupted, machine, notes, peer, rows, settings, verdicts]
 JSON of bench > machine: [arch, cores, node, platform]
-JSON of bench > machine > arch: ['"arm"', '"arm64"', '"ia32"', '"loong64"', '"mips"', '"mipsel"', '"ppc"', '"ppc64"', '"riscv64"', '"s390"', '"s390x"', '"x64"']
+JSON of bench > machine > arch: ['"arm"', '"arm64"', '"ia32"', '"loong64"', '"mips"', '"mipsel"', '"ppc64"', '"riscv64"', '"s390x"', '"x64"']
 JSON of bench > machine > platform: ['"aix"', '"android"', '"cygwin"', '"darwin"', '"freebsd"', '"haiku"', '"linux"', '"netbsd"', '"openbsd"', '"sunos"', '"win32"']
 JSON of bench > notes: ["[]"]
 JSON of bench > rows: ["[]"]

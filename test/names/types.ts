@@ -1,16 +1,9 @@
 /** The names in TypeScript's types: of a module's exports, and of the JSON documents that a module prints. */
 
 import { join } from "node:path";
-import type { Node } from "typescript/unstable/ast";
-import { isCallExpression, isTemplateExpression } from "typescript/unstable/ast/is";
-import {
-  API,
-  type Project,
-  SignatureKind,
-  SymbolFlags,
-  type Type,
-  type Symbol as TypeSymbol,
-} from "typescript/unstable/sync";
+import type { Node } from "typescript/ast";
+import { isCallExpression, isTemplateExpression } from "typescript/ast/is";
+import { API, type Project, SignatureKind, SymbolFlags, type Type, type Symbol as TypeSymbol } from "typescript/sync";
 import { type Member, type Owner, ownerOf } from "./tree.ts";
 
 /**
@@ -27,7 +20,7 @@ export class Types {
     this.#root = root;
     this.#api = new API({ cwd: root });
     const [project] = this.#api
-      .updateSnapshot({ openProjects: [join(root, "scripts/tsconfig.build.json")] })
+      .createSnapshot({ openProjects: [join(root, "scripts/tsconfig.build.json")] })
       .getProjects();
     if (project === undefined) throw new Error(`The compiler cannot open ${root}.`);
     this.#project = project;

@@ -12,7 +12,7 @@ import { execFile } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isDeepStrictEqual, promisify } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect } from "vitest";
 import { temporaryFolder, useTemporaryFolder } from "../folders.fixture.ts";
 import { testSeed } from "../seed.ts";
@@ -35,10 +35,12 @@ export const model = `
   export const generate = () => ({ method: "GET", path: "/" });`;
 
 /** Draws programs, and divides them into batches. */
-export function batchesOf<Program>(programs: fc.Arbitrary<Program>, { quick, thorough }: Counts): Program[][] {
-  const all = fc.sample(programs, {
+export async function batchesOf<Program>(
+  programs: fc.Arbitrary<Program>,
+  { quick, thorough }: Counts,
+): Promise<Program[][]> {
+  const all = await fc.sample(fc.noBias(programs), {
     numRuns: process.env["ADRIFT_PROGRAMS"] === "all" ? thorough : quick,
-    unbiased: true,
   });
   return Array.from({ length: Math.ceil(all.length / programsPerBatch) }, (_, at) =>
     all.slice(at * programsPerBatch, (at + 1) * programsPerBatch),

@@ -1,7 +1,7 @@
 /** Generated programs use files and their timestamps under plain Node and in the simulator. */
 
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
@@ -73,11 +73,11 @@ const races = fc
   .map((calls) => `const folder = library.createFolder();\nreturn [await Promise.all([${calls}]), folder.contents()];`);
 
 describe.skipIf(process.platform !== "linux")("files in the simulator and on Linux", () => {
-  test("have the same contents and errors, and each operation sets the same timestamps from the clock", () =>
-    expectSame(batchesOf(sequences, { quick: 100, thorough: 2_000 })));
+  test("have the same contents and errors, and each operation sets the same timestamps from the clock", async () =>
+    expectSame(await batchesOf(sequences, { quick: 100, thorough: 2_000 })));
 
-  test("can have the same result when two operations race", () =>
-    expectAmong(batchesOf(races, { quick: 50, thorough: 500 }), 30));
+  test("can have the same result when two operations race", async () =>
+    expectAmong(await batchesOf(races, { quick: 50, thorough: 500 }), 30));
 });
 
 test("timestamps survive a crash, in the data directory and elsewhere, and a loading program may read them", async () => {

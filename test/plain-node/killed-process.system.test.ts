@@ -4,7 +4,7 @@ import { fork } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";
 import { isDeepStrictEqual } from "node:util";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, onTestFinished, test } from "vitest";
 import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
 import { testSeed } from "../seed.ts";
@@ -79,7 +79,7 @@ test.skipIf(process.platform !== "linux")("a crash ends connections as SIGKILL d
   write("model.mjs", model);
   write("crash.yaml", experiment);
   const differences: Difference[] = [];
-  for (const [number, batch] of batchesOf(connections, { quick: 200, thorough: 3_000 }).entries()) {
+  for (const [number, batch] of (await batchesOf(connections, { quick: 200, thorough: 3_000 })).entries()) {
     const programs = [blockedWrite, ...batch].map(sourceOf);
     write("batch.mjs", `import { takePart } from ${libraryPath("killed-process")};\nawait takePart([${programs}]);`);
     const real = await killRealProcess();

@@ -1,6 +1,6 @@
 /** Draws the source text of calls on one end of a connection. The methods are those of `library/end.fixture.mjs`. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 
 /** A paused end leaves all bytes in the kernel until it resumes. */
 export const endOptions = fc.record({ allowHalfOpen: fc.boolean(), isPaused: fc.boolean() }, { noNullPrototype: true });

@@ -1,6 +1,6 @@
 /** Generated programs use sockets on loopback and in the simulator. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, test } from "vitest";
 import { batchesOf, createComparison } from "./batch.fixture.ts";
 import { action, endOptions, write } from "./socket-steps.fixture.ts";
@@ -96,14 +96,15 @@ const datagrams = fc
   );
 
 describe.skipIf(process.platform !== "linux")("simulated sockets and those of Linux", () => {
-  test("give the same events and errors for ordered steps on a connection", () =>
-    expectSame(batchesOf(connections, { quick: 300, thorough: 3_000 })));
+  test("give the same events and errors for ordered steps on a connection", async () =>
+    expectSame(await batchesOf(connections, { quick: 300, thorough: 3_000 })));
 
-  test("agree on a write that fills all buffers", () =>
-    expectSame(batchesOf(blockedWrites, { quick: 6, thorough: 60 })));
+  test("agree on a write that fills all buffers", async () =>
+    expectSame(await batchesOf(blockedWrites, { quick: 6, thorough: 60 })));
 
-  test("keep the same guarantees when the two ends race", () =>
-    expectSame(batchesOf(races, { quick: 100, thorough: 1_000 })));
+  test("keep the same guarantees when the two ends race", async () =>
+    expectSame(await batchesOf(races, { quick: 100, thorough: 1_000 })));
 
-  test("give the same datagrams and errors", () => expectSame(batchesOf(datagrams, { quick: 100, thorough: 1_000 })));
+  test("give the same datagrams and errors", async () =>
+    expectSame(await batchesOf(datagrams, { quick: 100, thorough: 1_000 })));
 });

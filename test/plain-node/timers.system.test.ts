@@ -1,6 +1,6 @@
 /** Generated programs use timers and clocks under plain Node and in the simulator. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { test } from "vitest";
 import { batchesOf, createComparison } from "./batch.fixture.ts";
 
@@ -68,8 +68,8 @@ const guarantees = fc
   .array(fc.array(fc.oneof(wait, wait, race), { minLength: 1, maxLength: 2 }), { minLength: 1, maxLength: 3 })
   .map((tasks) => `return Promise.all([\n${tasks.map((steps) => `(async () => [${steps}])(),\n`).join("")}]);`);
 
-test("timers, immediates, ticks and promises run in the same order", () =>
-  expectSame(batchesOf(orders, { quick: 200, thorough: 2_000 })));
+test("timers, immediates, ticks and promises run in the same order", async () =>
+  expectSame(await batchesOf(orders, { quick: 200, thorough: 2_000 })));
 
-test("no wait ends early on any clock, and after I/O an immediate precedes a timer", () =>
-  expectSame(batchesOf(guarantees, { quick: 40, thorough: 500 })));
+test("no wait ends early on any clock, and after I/O an immediate precedes a timer", async () =>
+  expectSame(await batchesOf(guarantees, { quick: 40, thorough: 500 })));

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { existsSync } from "node:fs";
 import { connect } from "node:net";
 import { resolve } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { encodeRequest, ReplyParser } from "../../device/gateway/redis/resp/index.ts";
 import { createRandom, type Random } from "../../device/random.ts";
@@ -15,7 +15,7 @@ import { startWithLua } from "./scripted-cluster.fixture.ts";
 
 const threads = await luaThreads();
 afterAll(() => threads.close());
-const seeds = fc.sample(fc.noBias(fc.nat()), 3);
+const seeds = await fc.sample(fc.noBias(fc.nat()), { numRuns: 3 });
 /** Redis 7.2, which `.ci/install.sh` installs. */
 const newerRedis = resolve(import.meta.dirname, "../../node_modules/.cache/redis/bin/redis-server");
 
@@ -84,7 +84,7 @@ function connectReal(port: number) {
   onTestFinished(() => void socket.destroy());
   const send = (requests) => socket.write(Buffer.concat(requests.map(encodeRequest)));
   const ask = async (request) => {
-    for (send([request]); replies.length === 0; ) await once(socket, "data");
+    for (send([request]); replies.length === 0;) await once(socket, "data");
     return replies.pop();
   };
   return { socket, replies, send, ask };

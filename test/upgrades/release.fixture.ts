@@ -99,6 +99,8 @@ export class Release implements RackOrigin {
 function linkPackages(folder: string): void {
   mkdirSync(join(folder, "node_modules"));
   for (const name of readdirSync(join(root, "node_modules")).filter((each) => !each.startsWith("."))) {
-    symlinkSync(join(root, "node_modules", name), join(folder, "node_modules", name));
+    // Releases up to 0.6.0 call functions that later builds of Lua have renamed.
+    const installed = name === "wasmoon-lua5.1" ? "wasmoon-lua5.1-former" : name;
+    symlinkSync(join(root, "node_modules", installed), join(folder, "node_modules", name));
   }
 }

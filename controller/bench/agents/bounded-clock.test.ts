@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { BoundedClock } from "./bounded-clock.ts";
 
@@ -15,9 +15,9 @@ function benchWith(driftsPpm: readonly number[]) {
 const delay = fc.oneof(fc.integer({ min: 50, max: 2_000 }), fc.integer({ min: 50, max: 900_000_000 }));
 const drift = fc.integer({ min: -590, max: 590 });
 
-test("given any drifts and delays, then the bounds contain the true time, and a message arrives after it was sent", () => {
+test("given any drifts and delays, then the bounds contain the true time, and a message arrives after it was sent", async () => {
   const step = fc.record({ kind: fc.constantFrom("order", "echo", "message"), board: fc.nat(1), delay });
-  fc.assert(
+  await fc.assert(
     fc.property(fc.tuple(drift, drift), fc.array(step, { size: "medium" }), (drifts, steps) => {
       const { time, boards } = benchWith(drifts);
       for (const { kind, board, delay } of steps) {

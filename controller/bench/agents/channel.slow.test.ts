@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Channel, type Segment } from "./channel.ts";
 
@@ -13,7 +13,7 @@ const event = fc.oneof(
 
 test("given payloads that are lost, repeated and reordered, then every line arrives once and in order", async () => {
   await fc.assert(
-    fc.asyncProperty(fc.array(event, { size: "medium" }), async (events) => {
+    fc.property(fc.array(event, { size: "medium" }), async (events) => {
       const [written, received]: [string[], string[]] = [[], []];
       const underWay: (() => void)[] = [];
       const to = (end: () => Channel) => (segment: Segment) =>

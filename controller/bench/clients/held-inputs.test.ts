@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { EventQueue } from "../../../sim/kernel/queue.ts";
 import { BoundedClock } from "../agents/bounded-clock.ts";
@@ -7,8 +7,8 @@ import { HeldInputs } from "./held-inputs.ts";
 const delayUs = fc.integer({ min: 10, max: 50_000 });
 const arrivalsUs = fc.array(fc.integer({ min: 100_000, max: 600_000_000 }), { minLength: 1 });
 
-test("given any delays, drift and length of a cut, then inputs keep their order, and each is timed between its arrival and now", () => {
-  fc.assert(
+test("given any delays, drift and length of a cut, then inputs keep their order, and each is timed between its arrival and now", async () => {
+  await fc.assert(
     fc.property(delayUs, delayUs, fc.integer({ min: -590, max: 590 }), arrivalsUs, (upUs, downUs, ppm, arrivals) => {
       const queue = new EventQueue();
       const ownUs = () => Math.floor(7_000_000 + queue.nowUs * (1 + ppm / 1e6));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { BoardClocks } from "./clocks.ts";
 
@@ -53,7 +53,7 @@ describe("the clocks of boards on the controller's time line", () => {
   it("given any drift and any delays, then the true time lies within the uncertainty", async () => {
     const delay = fc.integer({ min: 0, max: 60_000 });
     await fc.assert(
-      fc.asyncProperty(
+      fc.property(
         fc.array(fc.integer({ min: -200, max: 200 }), { minLength: 1, maxLength: 5 }),
         fc.array(fc.tuple(delay, delay), { minLength: 1, maxLength: 7 }),
         fc.array(fc.record({ passUs: fc.integer({ min: 0, max: 20_000_000 }), asks: fc.boolean() }), { maxLength: 12 }),

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { encodeConsoleLine } from "../../../device/transport/console-codec.ts";
 import { ConsoleLines, type ConsoleStatus, readSerialConsole } from "./serial-console.ts";
@@ -33,10 +33,10 @@ describe("lines from a serial console", () => {
     expect(new ConsoleLines().take(bytes(`${shown}\r\n`))).toEqual([status]);
   });
 
-  it("given lines in pieces of any size with noise between them, then exactly the lines are parsed", () => {
+  it("given lines in pieces of any size with noise between them, then exactly the lines are parsed", async () => {
     // Noise that resembles a line has a wrong checksum.
     const noise = fc.uint8Array({ maxLength: 700 }).map((each) => Buffer.from(each).toString("latin1"));
-    fc.assert(
+    await fc.assert(
       fc.property(fc.array(noise, { maxLength: 6 }), fc.array(fc.integer({ min: 1, max: 400 })), (noises, sizes) => {
         const text = noises.map((each, at) => `${each}\n${line(at)}`).join("");
         const lines = new ConsoleLines();

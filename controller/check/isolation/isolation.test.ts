@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { isExplainable, simulate } from "./database.fixture.ts";
@@ -162,26 +162,26 @@ describe.each(["lists", "registers"] as const)("on simulated %s", (data) => {
   const verdictOf = (history: readonly Transaction[], model: ConsistencyModel) =>
     checkIsolation(history, { data, models: [model], writesFollowReads: true });
 
-  test("a database that keeps a model is never invalid", () => {
+  test("a database that keeps a model is never invalid", async () => {
     const property = fc.property(fc.record(shape), models, (workload, model) => {
       const history = simulate({ ...workload, data, level: levelOf(model), count: 40, writesPerKeyMax: 12 });
       const { verdict, reason } = verdictOf(history, model);
       expect(verdict, reason).toBe("valid");
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 
   const strong = consistencyModels.filter((model) => isAtLeast(levelOf(model), "snapshot"));
   const small = { data, count: 6, writesPerKeyMax: 12 };
 
-  test("a small history of any database is valid if some order explains it", () => {
+  test("a small history of any database is valid if some order explains it", async () => {
     const property = fc.property(fc.record(shape), models, fc.constantFrom(...strong), (workload, kept, demanded) => {
       const history = simulate({ ...workload, ...small, level: levelOf(kept) });
       fc.pre(history.some(({ outcome }) => outcome === "ok") && isExplainable(history, data, levelOf(demanded)));
       const { verdict, reason } = verdictOf(history, demanded);
       expect(verdict, reason).toBe("valid");
     });
-    fc.assert(property, { numRuns });
+    await fc.assert(property, { numRuns });
   });
 
   // Inference is not complete, so this is not a property of all histories, and the cases are fixed.

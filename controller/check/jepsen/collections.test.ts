@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Question } from "../any-verdict.ts";
 import { inTurn, verdictOn } from "./histories.fixture.ts";
@@ -135,7 +135,7 @@ test.each<[Question, string[]]>([
   [{ model: "total-queue" }, ["enqueue", "dequeue", "drain"]],
 ])("a correct system with concurrent clients and timeouts is never invalid for %j", async (question, functions) => {
   const step = fc.tuple(fc.nat(2), fc.constantFrom(...functions), fc.nat(7));
-  const property = fc.asyncProperty(fc.array(step, { minLength: 40, maxLength: 80 }), async (steps) => {
+  const property = fc.property(fc.array(step, { minLength: 40, maxLength: 80 }), async (steps) => {
     const rows: string[] = [];
     const stored: number[] = [];
     const apply = (f: string, value: number): string => {

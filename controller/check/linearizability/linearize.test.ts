@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, it, test } from "vitest";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { drawn } from "../histories.fixture.ts";
@@ -340,8 +340,8 @@ describe("compared with the brute-force checker", () => {
   /** How many times more histories are tried than in the quick tests. */
   const factor = inject("isThorough") ? 10 : 1;
 
-  it("given a correct object, when clients overlap, crash and time out, then the history is valid", () => {
-    fc.assert(
+  it("given a correct object, when clients overlap, crash and time out, then the history is valid", async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = createRandom(seed);
         const { operations } = historyOf(randomHistory(random, smallOptions(random)));
@@ -351,8 +351,8 @@ describe("compared with the brute-force checker", () => {
     );
   });
 
-  it("given a history in which results were changed and events moved, then both checkers agree", () => {
-    fc.assert(
+  it("given a history in which results were changed and events moved, then both checkers agree", async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = createRandom(seed);
         const { operations } = historyOf(mutated(randomHistory(random, smallOptions(random)), random));
@@ -371,9 +371,9 @@ describe("compared with the brute-force checker", () => {
     }
   });
 
-  it("given later operations that are impossible from any state, then the whole history is invalid", () => {
+  it("given later operations that are impossible from any state, then the whole history is invalid", async () => {
     let impossible = 0;
-    fc.assert(
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = createRandom(seed);
         const { operations } = historyOf(mutated(randomHistory(random, smallOptions(random)), random));
@@ -393,8 +393,8 @@ describe("compared with the brute-force checker", () => {
     expect(impossible).toBeGreaterThan(factor);
   });
 
-  it("given doubted operations, then the verdict is valid if any choice of them is", () => {
-    fc.assert(
+  it("given doubted operations, then the verdict is valid if any choice of them is", async () => {
+    await fc.assert(
       fc.property(fc.integer(), (seed) => {
         const random = createRandom(seed);
         const { operations } = historyOf(mutated(randomHistory(random, smallOptions(random)), random));

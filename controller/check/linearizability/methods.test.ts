@@ -1,6 +1,6 @@
 /** Each search and each shortcut by itself, beside the brute-force checker. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { createRandom, shuffled } from "../../../device/random.ts";
 import { drawn } from "../histories.fixture.ts";
@@ -22,18 +22,20 @@ import { searchAround } from "./window.ts";
 const budget = () => new Budget(checkLimits, null);
 const orderOf = ({ order }) => order.map(({ operation }) => operation);
 
-const cases = fc.sample(fc.noBias(fc.integer()), inject("isThorough") ? 30_000 : 1_000).flatMap((seed) => {
-  const random = createRandom(seed);
-  const changed = (options) => historyOf(mutated(randomHistory(random, options), random)).operations;
-  // As in Jepsen's histories, a cas that fails shows nothing.
-  const register = changed({ ...smallOptions(random), mix: { read: 2, write: 1, cas: 2 } }).filter(
-    ({ result }) => result !== false,
-  );
-  return [denseHistory(random), changed(smallOptions(random)), register].map((operations) => ({
-    operations,
-    verdict: isLinearizable(operations) ? "valid" : "invalid",
-  }));
-});
+const cases = (await fc.sample(fc.noBias(fc.integer()), { numRuns: inject("isThorough") ? 30_000 : 1_000 })).flatMap(
+  (seed) => {
+    const random = createRandom(seed);
+    const changed = (options) => historyOf(mutated(randomHistory(random, options), random)).operations;
+    // As in Jepsen's histories, a cas that fails shows nothing.
+    const register = changed({ ...smallOptions(random), mix: { read: 2, write: 1, cas: 2 } }).filter(
+      ({ result }) => result !== false,
+    );
+    return [denseHistory(random), changed(smallOptions(random)), register].map((operations) => ({
+      operations,
+      verdict: isLinearizable(operations) ? "valid" : "invalid",
+    }));
+  },
+);
 
 test.each([
   ["the breadth-first search", 100, 100, (all) => outcomeOf(breadthFirst(planOf(all), budget()))],
@@ -59,7 +61,7 @@ test.each([
   },
 );
 
-test("given longer histories, then the searches agree, and their orders pass the replay", () => {
+test("given longer histories, then the searches agree, and their orders pass the replay", async () => {
   const property = fc.property(fc.integer(), (seed) => {
     const random = createRandom(seed);
     const options = { ...smallOptions(random), operations: 40, indefinitePercent: 8, values: 3 };
@@ -70,7 +72,7 @@ test("given longer histories, then the searches agree, and their orders pass the
     expect(new Set(outcomes.map(({ verdict }) => verdict)).size).toBe(1);
     expect(outcomes.every((each) => each.verdict === "invalid" || explains(orderOf(each), operations))).toBe(true);
   });
-  fc.assert(property, { numRuns: inject("isThorough") ? 3_000 : 100 });
+  await fc.assert(property, { numRuns: inject("isThorough") ? 3_000 : 100 });
 });
 
 test("the replay accepts no order of an invalid history", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, it } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { Budget, checkLimits } from "../linearizability/budget.ts";
@@ -62,15 +62,17 @@ function bruteForce(model, calls, states = [0, 0], isFixed = false) {
   return reach;
 }
 
-function forRandomCases(check) {
+async function forRandomCases(check) {
   const numRuns = inject("isThorough") ? 50_000 : 2_000;
-  const verdicts = fc.sample(fc.noBias(fc.nat()), numRuns).map((seed) => check(randomCase(seed), `seed ${seed}`));
+  const verdicts = (await fc.sample(fc.noBias(fc.nat()), { numRuns })).map((seed) =>
+    check(randomCase(seed), `seed ${seed}`),
+  );
   for (const wanted of [true, false])
     expect(verdicts.filter((each) => each === wanted).length).toBeGreaterThan(numRuns / 8);
 }
 
-it("given random models and calls, then the verdict is that of brute force, and a valid order works as it stands", () => {
-  forRandomCases(({ model, calls }, name) => {
+it("given random models and calls, then the verdict is that of brute force, and a valid order works as it stands", async () => {
+  await forRandomCases(({ model, calls }, name) => {
     const { verdict, order } = checkModel(model, calls, { nowMs: () => 0 });
     const answered = calls.filter(({ outcome }) => outcome === "ok");
     const isValid = bruteForce(model, calls) === Infinity;
@@ -83,8 +85,8 @@ it("given random models and calls, then the verdict is that of brute force, and 
   });
 });
 
-it("given equal times and unknown outcomes, then the verdict is that of brute force, or valid with a caveat", () => {
-  forRandomCases(({ model, calls: precise, seed }, name) => {
+it("given equal times and unknown outcomes, then the verdict is that of brute force, or valid with a caveat", async () => {
+  await forRandomCases(({ model, calls: precise, seed }, name) => {
     const calls = withCoarseClock(precise, seed + 1);
     const { verdict, reason } = checkModel(model, calls, { nowMs: () => 0 });
     const binding = reason.includes("Use a finer clock") ? calls.map((call) => ({ ...call, turn: 0 })) : calls;
@@ -99,8 +101,8 @@ it.each([
   ["breadth first", breadthFirst],
   ["eager", (orders, budget) => depthFirst(orders, budget, "eager")],
   ["lazy", (orders, budget) => depthFirst(orders, budget, "lazy")],
-])("given the search %s alone, then it ends at the same answer as brute force", (strategy, start) => {
-  forRandomCases(({ model, calls: all }, name) => {
+])("given the search %s alone, then it ends at the same answer as brute force", async (strategy, start) => {
+  await forRandomCases(({ model, calls: all }, name) => {
     const calls = all.filter(({ input }) => input.part === 0);
     const budget = new Budget(checkLimits, null);
     const orders = new Orders(new GuardedModel(model), timeCalls(calls).timed, budget);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, it } from "vitest";
 import { createRandom } from "../../../device/random.ts";
 import { assertLinearizable, checkModel } from "../own-model/check-model.ts";
@@ -50,27 +50,30 @@ function bruteForce(calls, isFixed = false, queue = []) {
 it.each([
   ["distinct", Infinity, 3_000, noSearch],
   ["repeated", 3, 500, {}],
-])("given random calls with %s values, then the verdict is that of brute force", (_, values, quickRuns, options) => {
-  const runs = quickRuns * (inject("isThorough") ? 30 : 1);
-  const verdicts = fc.sample(fc.noBias(fc.nat()), runs).map((seed) => {
-    const calls = randomCalls(seed, values);
-    const answered = calls.filter(({ outcome }) => outcome === "ok");
-    const { verdict, order, operations } = checkModel(fifoQueue, calls, options);
-    expect(verdict, `seed ${seed}`).toBe(answered.length === 0 ? "unknown" : bruteForce(calls) ? "valid" : "invalid");
-    if (verdict === "valid") {
-      expect(answered.every((call) => order.includes(call)) && bruteForce(order, true), `seed ${seed}`).toBe(true);
+])(
+  "given random calls with %s values, then the verdict is that of brute force",
+  async (_, values, quickRuns, options) => {
+    const runs = quickRuns * (inject("isThorough") ? 30 : 1);
+    const verdicts = (await fc.sample(fc.noBias(fc.nat()), { numRuns: runs })).map((seed) => {
+      const calls = randomCalls(seed, values);
+      const answered = calls.filter(({ outcome }) => outcome === "ok");
+      const { verdict, order, operations } = checkModel(fifoQueue, calls, options);
+      expect(verdict, `seed ${seed}`).toBe(answered.length === 0 ? "unknown" : bruteForce(calls) ? "valid" : "invalid");
+      if (verdict === "valid") {
+        expect(answered.every((call) => order.includes(call)) && bruteForce(order, true), `seed ${seed}`).toBe(true);
+      }
+      if (verdict === "invalid" && values === Infinity) {
+        // Unanswered dequeues are left to the reason, which counts them.
+        const proof = operations.filter(({ input, outcome }) => input.f === "enqueue" || outcome === "ok");
+        expect(bruteForce(proof), `the picture of seed ${seed}`).toBe(false);
+      }
+      return verdict;
+    });
+    for (const wanted of ["valid", "invalid"]) {
+      expect(verdicts.filter((each) => each === wanted).length).toBeGreaterThan(runs / 8);
     }
-    if (verdict === "invalid" && values === Infinity) {
-      // Unanswered dequeues are left to the reason, which counts them.
-      const proof = operations.filter(({ input, outcome }) => input.f === "enqueue" || outcome === "ok");
-      expect(bruteForce(proof), `the picture of seed ${seed}`).toBe(false);
-    }
-    return verdict;
-  });
-  for (const wanted of ["valid", "invalid"]) {
-    expect(verdicts.filter((each) => each === wanted).length).toBeGreaterThan(runs / 8);
-  }
-});
+  },
+);
 
 it.each([45, 70])(
   "given 10,000 calls of which %i in 100 enqueue, then both verdicts need no search",

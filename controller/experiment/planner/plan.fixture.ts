@@ -1,6 +1,6 @@
 /** Random benches for the planner's tests, and an independent brute-force planner for comparison. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { type Bench, type Cable, type Cutter, parseBench } from "../../../hardware/bench.ts";
 import type { Plan, Wish } from "./plan.ts";
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, it } from "vitest";
 import { type Bench, parseBench } from "../../../hardware/bench.ts";
 import { builtInBench as builtInBenchFile, builtInBenchNames } from "../../base/built-in.ts";
@@ -264,11 +264,11 @@ describe("the built-in racks", () => {
 describe("any bench, any wish", () => {
   const numRuns = inject("isThorough") ? 6_000 : 100;
 
-  it("separates exactly the right boards and is allowed", () => {
-    fc.assert(fc.property(arbitraryCase(6, 16), checkPlan), { numRuns });
+  it("separates exactly the right boards and is allowed", async () => {
+    await fc.assert(fc.property(arbitraryCase(6, 16), checkPlan), { numRuns });
   });
 
-  it("has the minimal cost, or no plan exists", () => {
-    fc.assert(fc.property(arbitraryCase(5, 10), compareWithBruteForce), { numRuns });
+  it("has the minimal cost, or no plan exists", async () => {
+    await fc.assert(fc.property(arbitraryCase(5, 10), compareWithBruteForce), { numRuns });
   });
 });

@@ -1,6 +1,6 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterAll, expect, test } from "vitest";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { Tally } from "../../experiment/fuzz/totals.ts";
@@ -37,8 +37,8 @@ for (const [name, shard] of Object.entries(shards)) writeFileSync(join(shell.fol
 writeFileSync(join(shell.folder, "empty"), "");
 writeFileSync(join(shell.folder, "powershell"), `\uFEFF${readFileSync(join(shell.folder, "second"))}\r\n`, "utf16le");
 
-test("the shards have each seed once, and none is empty", () => {
-  fc.assert(
+test("the shards have each seed once, and none is empty", async () => {
+  await fc.assert(
     fc.property(fc.integer({ min: 1, max: 50 }), fc.nat(1e9), (count, more) => {
       let next = whole.from;
       for (let index = 1; index <= count; index += 1) {

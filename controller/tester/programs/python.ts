@@ -2,7 +2,7 @@
 
 import { delimiter, dirname } from "node:path";
 import { fileURLToPath } from "node:url";
-import spawn from "cross-spawn";
+import { spawnSync } from "cross-spawn";
 import { platform } from "../../../device/board/platform.ts";
 import { pythonNames } from "../../base/child/python-names.ts";
 
@@ -25,7 +25,7 @@ export function findPython(name: string, folder?: string): string | null {
   for (const each of new Set([name, ...pythonNames])) {
     const file = platform.findProgram(each);
     if (file === null) continue;
-    const { status, stdout } = spawn.sync(file, ["--version"], { cwd: folder, windowsHide: true, timeout: 30_000 });
+    const { status, stdout } = spawnSync(file, ["--version"], { cwd: folder, windowsHide: true, timeout: 30_000 });
     if (status === 0 && (each === name || String(stdout).startsWith("Python 3"))) return file;
   }
   return null;

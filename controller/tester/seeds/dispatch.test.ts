@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { Dispatch, type SeriesProgress } from "./dispatch.ts";
 
@@ -45,7 +45,7 @@ test.each([
 test("neither the number of lanes nor their speed changes the outcome", async () => {
   const scripts = fc.string({ unit: fc.constantFrom(..."vvvvvuuie"), minLength: 1, maxLength: 12 });
   await fc.assert(
-    fc.asyncProperty(scripts, fc.integer({ min: 1, max: 6 }), fc.scheduler(), async (script, workers, scheduler) => {
+    fc.property(scripts, fc.integer({ min: 1, max: 6 }), fc.scheduler(), async (script, workers, scheduler) => {
       const together = outcomeOf(script, workers, () => scheduler.schedule(Promise.resolve()));
       expect(await scheduler.waitFor(together)).toBe(await outcomeOf(script, 0));
     }),

@@ -1,6 +1,6 @@
 /** Planted losses are counted, and late, overwritten or unacknowledged writes are not. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { workloads } from "../plan/workloads/index.ts";
 import { testDocument } from "../report/document.ts";
@@ -104,7 +104,7 @@ function run(name, { lost = 0, backMs = 1e9, keeper = "", isFlaky = false, ...op
 }
 
 const forLosses = (check) =>
-  fc.assert(fc.asyncProperty(fc.record({ seed: fc.nat(), lost: fc.integer({ min: 1, max: 6 }) }), check), {
+  fc.assert(fc.property(fc.record({ seed: fc.nat(), lost: fc.integer({ min: 1, max: 6 }) }), check), {
     numRuns: 3,
   });
 

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { growOnlyCounter, observedRemoveSet, type Replicated, replicatedText, upDownCounter } from "./index.ts";
 
@@ -39,8 +39,8 @@ function changesOf(history: readonly Step[]): number[] {
 }
 
 describe("whatever the nodes do and in whatever order states arrive", () => {
-  test("a growing counter shows the sum everywhere", () => {
-    fc.assert(
+  test("a growing counter shows the sum everywhere", async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         const sum = changesOf(history).reduce((one, other) => one + other, 0);
         const values = valuesAfter(growOnlyCounter, (copy, value) => copy.add(value), history);
@@ -50,8 +50,8 @@ describe("whatever the nodes do and in whatever order states arrive", () => {
     );
   });
 
-  test("a counter that goes down too shows the sum everywhere", () => {
-    fc.assert(
+  test("a counter that goes down too shows the sum everywhere", async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         const sum = changesOf(history).reduce((one, other) => one + other - 2, 0);
         const values = valuesAfter(upDownCounter, (copy, value) => copy.add(value - 2), history);
@@ -61,8 +61,8 @@ describe("whatever the nodes do and in whatever order states arrive", () => {
     );
   });
 
-  test("a set is the same everywhere", () => {
-    fc.assert(
+  test("a set is the same everywhere", async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         const change = (set: ReturnType<typeof observedRemoveSet>, value: number) =>
           value < 4 ? set.add(value) : set.remove(value - 4);
@@ -73,8 +73,8 @@ describe("whatever the nodes do and in whatever order states arrive", () => {
     );
   });
 
-  test("a text is the same everywhere", () => {
-    fc.assert(
+  test("a text is the same everywhere", async () => {
+    await fc.assert(
       fc.property(steps, (history) => {
         const change = (text: ReturnType<typeof replicatedText>, value: number) =>
           value < 4 ? text.insert(value, "ab") : text.remove(value - 4);

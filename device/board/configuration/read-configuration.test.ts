@@ -1,6 +1,6 @@
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { messageOf } from "../../errors.ts";
@@ -223,8 +223,8 @@ describe("given a board with keys", () => {
   });
 });
 
-test("given any configuration, when it is formatted and read again, then it is the same", () => {
-  fc.assert(
+test("given any configuration, when it is formatted and read again, then it is the same", async () => {
+  await fc.assert(
     fc.property(configurations(), (configuration) => {
       expect(read(formatBoardConfiguration(configuration))).toEqual(configuration);
     }),

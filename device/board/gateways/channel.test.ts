@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, onTestFinished, test } from "vitest";
 import { type Json, parseJson } from "../../json.ts";
 import { Channel, createChannel } from "./channel.ts";
@@ -7,19 +7,22 @@ import { slotBytes } from "./slot.ts";
 const messages = fc.oneof(fc.json({ stringUnit: "binary" }).map(parseJson), fc.constant("x".repeat(slotBytes)));
 
 describe("given a channel", () => {
-  test.each([0, 2 ** 31 - 5])("when short and long messages follow %i others, then they arrive in order", (earlier) => {
-    const { sender, receiver } = open(earlier);
-    const property = fc.property(fc.array(fc.tuple(messages, fc.nat(2))), (steps) => {
-      const waiting: Json[] = [];
-      for (const [message, receives] of steps) {
-        sender.send(message);
-        waiting.push(message);
-        for (let count = 0; count < receives; count += 1) expect(receiver.receive(0)).toEqual(waiting.shift());
-      }
-      for (const message of [...waiting, undefined]) expect(receiver.receive(0)).toEqual(message);
-    });
-    fc.assert(property);
-  });
+  test.each([0, 2 ** 31 - 5])(
+    "when short and long messages follow %i others, then they arrive in order",
+    async (earlier) => {
+      const { sender, receiver } = open(earlier);
+      const property = fc.property(fc.array(fc.tuple(messages, fc.nat(2))), (steps) => {
+        const waiting: Json[] = [];
+        for (const [message, receives] of steps) {
+          sender.send(message);
+          waiting.push(message);
+          for (let count = 0; count < receives; count += 1) expect(receiver.receive(0)).toEqual(waiting.shift());
+        }
+        for (const message of [...waiting, undefined]) expect(receiver.receive(0)).toEqual(message);
+      });
+      await fc.assert(property);
+    },
+  );
 
   test("when the slot ends at any place of a message, then the message arrives unchanged", () => {
     const { sender, receiver } = open();

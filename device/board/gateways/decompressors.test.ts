@@ -1,5 +1,5 @@
 import { gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { compress } from "snappyjs";
 import { beforeAll, expect, test } from "vitest";
 import { decompressors, prepareDecompressors } from "./decompressors.ts";
@@ -38,15 +38,18 @@ test.each(samples)(
   },
 );
 
-test.each(samples)("%s (%s) with a wrong byte keeps the limit, and does not affect the next call", (kind, _, bytes) => {
-  fc.assert(
-    fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
-      const damaged = Uint8Array.from(bytes).fill(byte, at, at + 1);
-      expect(expand(kind, damaged, 4_000)?.length ?? 0).toBeLessThanOrEqual(4_000);
-    }),
-  );
-  expect(expand(kind, bytes, 2_000)).toBe(text);
-});
+test.each(samples)(
+  "%s (%s) with a wrong byte keeps the limit, and does not affect the next call",
+  async (kind, _, bytes) => {
+    await fc.assert(
+      fc.property(fc.nat(bytes.length - 1), fc.nat(255), (at, byte) => {
+        const damaged = Uint8Array.from(bytes).fill(byte, at, at + 1);
+        expect(expand(kind, damaged, 4_000)?.length ?? 0).toBeLessThanOrEqual(4_000);
+      }),
+    );
+    expect(expand(kind, bytes, 2_000)).toBe(text);
+  },
+);
 
 test("a block that LZ4 has stored without compression is copied", () => {
   expect(expand("lz4", hex("04224d186440a70300008061626300000000ff53d132"), 3)).toBe("abc");
@@ -64,9 +67,9 @@ test("Snappy that ends before its declared length is damaged", () => {
   expect(["0308616263", "0408616263"].map((digits) => expand("snappy", hex(digits), 9))).toEqual(["abc", "damaged"]);
 });
 
-test("Snappy expands whatever another library has compressed", () => {
+test("Snappy expands whatever another library has compressed", async () => {
   const runs = fc.array(fc.tuple(fc.string({ maxLength: 400, size: "max" }), fc.nat(40)));
-  fc.assert(
+  await fc.assert(
     fc.property(runs, (parts) => {
       const original = parts.map(([part, count]) => part.repeat(count)).join("");
       expect(expand("snappy", compress(Buffer.from(original)), original.length)).toBe(original);

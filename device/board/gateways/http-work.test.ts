@@ -1,5 +1,5 @@
 import { createServer, type RequestListener, type Server, type ServerResponse } from "node:http";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { afterEach, expect, test } from "vitest";
 import { HttpWork } from "./http-work.ts";
 
@@ -48,7 +48,7 @@ test("given keys that look like the address of another server, then only the ori
 test("whatever a key contains, it is refused or arrives whole below the origin's path", async () => {
   const { url } = await serve(echo);
   const unit = fc.constantFrom(".", "..", "/", "\\", "%", "%2e", "%2f", "@", "?", "#", ";", "\0", "\n", "\xe9", "a");
-  const property = fc.asyncProperty(fc.string({ unit, maxLength: 6 }), async (key) => {
+  const property = fc.property(fc.string({ unit, maxLength: 6 }), async (key) => {
     const answer = await get(`${url}/api`, key);
     if (answer.startsWith("failed")) return answer.includes('must not have "." or ".."');
     expect(answer.replace(/%(..)/g, (_, hex) => String.fromCharCode(Number.parseInt(hex, 16)))).toBe(`/api/${key}`);

@@ -20,14 +20,9 @@ type LuaName =
   | ("type" | "isnumber" | "isstring" | "objlen" | "next" | "createtable" | "gettable" | "checkstack")
   | ("insert" | "replace" | "concat" | "call" | "pcall" | "error" | "gc");
 type AuxiliaryName =
-  | "newstate"
-  | "openlibs"
-  | "loadbuffer"
-  | "where"
-  | "argerror"
-  | `check${"number" | "lstring" | "any"}`;
-type RuntimeName = "malloc" | "free" | "setThrew" | "stackSave" | "stackRestore" | "__wasm_call_ctors";
-type StackName = `emscripten_stack_${"init" | "get_base" | "get_end"}`;
+  "newstate" | "openlibs" | "loadbuffer" | "where" | "argerror" | `check${"number" | "lstring" | "any"}`;
+type RuntimeName = "malloc" | "free" | "setThrew" | "_emscripten_stack_restore" | "__wasm_call_ctors";
+type StackName = `emscripten_stack_${"init" | "get_base" | "get_end" | "get_current"}`;
 
 type Exports = Readonly<Record<`lua_${LuaName}` | `luaL_${AuxiliaryName}` | RuntimeName | StackName, CFunction>> & {
   readonly memory: { readonly buffer: ArrayBuffer; grow(pages: number): number };
@@ -47,19 +42,18 @@ const longjmp = Symbol("longjmp");
 
 const provided: Readonly<Record<string, (...values: number[]) => unknown>> = {
   invoke_vii: (pointer, first, second) => {
-    const stackPointer = c.stackSave();
+    const stackPointer = c.emscripten_stack_get_current();
     try {
       functionAt(pointer)(first, second);
     } catch (thrown) {
       if (thrown !== longjmp) throw thrown;
-      c.stackRestore(stackPointer);
+      c._emscripten_stack_restore(stackPointer);
       c.setThrew(1, 0);
     }
   },
   _emscripten_throw_longjmp: () => {
     throw longjmp;
   },
-  emscripten_memcpy_js: (to, from, count) => memory.copyWithin(to, from, from + count),
   emscripten_resize_heap: (bytes) => {
     checkHeap((bytes >>> 0) - heapStart);
     c.memory.grow(Math.ceil((bytes - memory.length) / pageBytes));
@@ -96,7 +90,7 @@ export function takeSnapshot(): () => void {
   return () => {
     memory.set(data);
     memory.set(heap, heapStart);
-    c.stackRestore(heapStart);
+    c._emscripten_stack_restore(heapStart);
   };
 }
 

@@ -9,7 +9,7 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { beforeEach, describe, expect, test, vi } from "vitest";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import type { FlightRecord } from "../../transport/envelope.ts";
@@ -93,9 +93,9 @@ describe("given a flight recorder", () => {
     await recorder.close();
   });
 
-  test("when many events are recorded, then the files stay within their limits and contain the newest records", () =>
-    fc.assert(
-      fc.asyncProperty(fc.array(fc.integer({ min: 0, max: 120 }), { maxLength: 6 }), async (boots) => {
+  test("when many events are recorded, then the files stay within their limits and contain the newest records", async () =>
+    await fc.assert(
+      fc.property(fc.array(fc.integer({ min: 0, max: 120 }), { maxLength: 6 }), async (boots) => {
         const own = mkdtempSync(join(folder, "ring-"));
         let all: FlightRecord[] = [];
         for (const [boot, count] of boots.entries()) {

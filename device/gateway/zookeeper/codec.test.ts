@@ -1,5 +1,5 @@
 import { createHash } from "node:crypto";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyText } from "../../any-text.suite.ts";
 import { encodeBase64 } from "../../base64.ts";
@@ -17,8 +17,8 @@ import { dataOf, writeData } from "./text.ts";
 const bytes = (maxLength = 300) => fc.uint8Array({ maxLength });
 
 describe("text and bytes", () => {
-  test("given any bytes, then they are the same after they were stored as data", () => {
-    fc.assert(
+  test("given any bytes, then they are the same after they were stored as data", async () => {
+    await fc.assert(
       fc.property(bytes(), fc.boolean(), (value, isText) => {
         const given = isText ? value.map((byte) => 0x23 + (byte % 50)) : value;
         const data = dataOf(given);
@@ -36,8 +36,8 @@ describe("text and bytes", () => {
     expect(dataOf(new TextEncoder().encode('{"a":1}'))).toBe('{"a":1}');
   });
 
-  test("given any text or bytes, then UTF-8 is read and written as by Node", () => {
-    fc.assert(
+  test("given any text or bytes, then UTF-8 is read and written as by Node", async () => {
+    await fc.assert(
       fc.property(anyText(), bytes(), (text, any) => {
         expect(encodeUtf8(text)).toEqual(new TextEncoder().encode(text));
         expect(decodeUtf8(encodeUtf8(text))).toBe(text);
@@ -46,8 +46,8 @@ describe("text and bytes", () => {
     );
   });
 
-  test("given any bytes, then the hash of a password is that of Node", () => {
-    fc.assert(
+  test("given any bytes, then the hash of a password is that of Node", async () => {
+    await fc.assert(
       fc.property(bytes(), (value) => {
         expect(Buffer.from(sha1(value))).toEqual(createHash("sha1").update(value).digest());
       }),
@@ -56,8 +56,8 @@ describe("text and bytes", () => {
 });
 
 describe("records", () => {
-  test("given any numbers, then they are the same after writing and reading", () => {
-    fc.assert(
+  test("given any numbers, then they are the same after writing and reading", async () => {
+    await fc.assert(
       fc.property(fc.maxSafeInteger(), fc.integer(), fc.boolean(), bytes(), (long, int, bool, buffer) => {
         const writer = new RecordWriter();
         writer.long(long);
@@ -72,8 +72,8 @@ describe("records", () => {
     );
   });
 
-  test("given frames that arrive in any pieces, then they are complete and in order", () => {
-    fc.assert(
+  test("given frames that arrive in any pieces, then they are complete and in order", async () => {
+    await fc.assert(
       fc.property(fc.array(bytes(50), { maxLength: 8 }), fc.array(fc.integer({ min: 1, max: 40 })), (frames, sizes) => {
         const writer = new RecordWriter();
         for (const frame of frames) {
@@ -106,8 +106,8 @@ describe("requests", () => {
   const version = fc.integer({ min: -1, max: 9 });
   const data = fc.constantFrom(null, "", "text", { base64: "/w==" });
 
-  test("given any operation, then the server reads what the client wrote", () => {
-    fc.assert(
+  test("given any operation, then the server reads what the client wrote", async () => {
+    await fc.assert(
       fc.property(path, version, data, (path, version, data) => {
         const bodyOf = (asked: Asked) => decodeRequest(encodeRequest(7, asked).subarray(4))?.body;
         expect(bodyOf({ type: "setData", path, data, version })).toEqual({
@@ -155,8 +155,8 @@ describe("given a client that sends any bytes", () => {
     { type: "auth", scheme: "digest", credentials: "a:b" },
   );
 
-  test("then the gateway continues, and serves others", () => {
-    fc.assert(
+  test("then the gateway continues, and serves others", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(valid, fc.nat(80), fc.nat(255)), { maxLength: 6 }), bytes(40), (damaged, rest) => {
         const cluster = new TestCluster();
         const eve = cluster.connect();
@@ -175,8 +175,8 @@ describe("given a client that sends any bytes", () => {
     );
   });
 
-  test("then a connection that starts with any bytes does no harm either", () => {
-    fc.assert(
+  test("then a connection that starts with any bytes does no harm either", async () => {
+    await fc.assert(
       fc.property(bytes(80), (start) => {
         const cluster = new TestCluster();
         const client = cluster.connect();

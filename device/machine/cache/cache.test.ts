@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Json, toAsciiJson } from "../../json.ts";
 import { createMachineHost } from "../host.ts";
@@ -137,7 +137,7 @@ describe("snapshots", () => {
     expect(copy.item(3, value)).toEqual(new Item(value, 5, 9));
   });
 
-  test("after any operations, a restored machine continues exactly as the original does", () => {
+  test("after any operations, a restored machine continues exactly as the original does", async () => {
     const name = fc.constantFrom("a", "b", { base64: "AP8=" });
     const database = fc.constantFrom(0, 15);
     const expiry = fc.constantFrom(null, 5);
@@ -164,7 +164,7 @@ describe("snapshots", () => {
         expect(machine.footprint.sizeBytes() - sizeBefore).toBeLessThanOrEqual(growthBytes);
       }
     });
-    fc.assert(property, { numRuns: 50 });
+    await fc.assert(property, { numRuns: 50 });
   });
 
   test("an item of another kind is refused", () => {
@@ -204,14 +204,14 @@ test("without room, a batch of many entries can still replace all keys, but cann
   expect([fits(1_700), fits(5_000)]).toEqual([true, false]);
 });
 
-test("any bytes survive the log's encoding", () => {
+test("any bytes survive the log's encoding", async () => {
   const property = fc.property(fc.uint8Array(), (codes) => {
     const text = String.fromCharCode(...codes);
     const bytes = encodeBytes(text);
     if (typeof bytes !== "string") expect(bytes.base64).toBe(btoa(text));
     expect([isBytes(bytes), decodeBytes(bytes)]).toEqual([true, text]);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("a scan of a hash returns each lasting field once, while the hash grows and shrinks", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { type Json, parseJson, toAsciiJson } from "../../json.ts";
 import {
@@ -145,8 +145,8 @@ describe("the machine groups", () => {
     expect(claimed().check({ op: "write", epoch: 1, steps: [{ op: "full" }, step] })).toMatch(/^Step 2 is not/);
   });
 
-  test("refuses any other JSON as a command or an item", () => {
-    fc.assert(
+  test("refuses any other JSON as a command or an item", async () => {
+    await fc.assert(
       fc.property(fc.json().map(parseJson), (json) => {
         expect(claimed().apply({ op: "write", epoch: 1, steps: [json] }, at(2)).ok).toBe(false);
         expect(() => claimed().restore(json)).toThrow("This is not an item of the groups' state");
@@ -154,8 +154,8 @@ describe("the machine groups", () => {
     );
   });
 
-  test("a snapshot stays as it was taken, and continues like the original", () => {
-    fc.assert(
+  test("a snapshot stays as it was taken, and continues like the original", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep), fc.array(anyStep), (first, second) => {
         const machine = claimed();
         write(machine, ...first);
@@ -170,8 +170,8 @@ describe("the machine groups", () => {
     );
   });
 
-  test("a fitted command grows the state by no more than it may, and a step's size bounds its JSON", () => {
-    fc.assert(
+  test("a fitted command grows the state by no more than it may, and a step's size bounds its JSON", async () => {
+    await fc.assert(
       fc.property(fc.array(anyStep), fc.array(anyStep), fc.nat(3_000), (first, steps, roomBytes) => {
         const machine = claimed();
         write(machine, ...first);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import type { Json } from "../../json.ts";
 import type { Step, TreeCommandResult } from "./command.ts";
@@ -53,8 +53,8 @@ function restored(tree: Tree): Tree {
 const create = (path: string, more = {}): Step => ({ op: "create", path, data: null, ...more });
 
 describe("given any commands", () => {
-  test("then the tree gives the same results as a simple model, also after a snapshot", () => {
-    fc.assert(
+  test("then the tree gives the same results as a simple model, also after a snapshot", async () => {
+    await fc.assert(
       fc.property(
         fc.array(fc.array(steps(), { minLength: 1, maxLength: 4 }), { maxLength: 40 }),
         fc.nat(40),
@@ -306,8 +306,8 @@ test("given queries of our own clients, then they see nodes, holders and session
   expect(ask({ op: "sing" })).toMatchObject({ ok: false });
 });
 
-test("given any JSON value, then it is refused as a command, or it is a valid one", () => {
-  fc.assert(
+test("given any JSON value, then it is refused as a command, or it is a valid one", async () => {
+  await fc.assert(
     fc.property(fc.jsonValue(), (value) => {
       const tree = new Tree();
       expect(tree.apply(value as Json, { index: 1, timeMs: 0, client: "" }).ok).toBe(

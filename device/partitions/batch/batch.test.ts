@@ -1,5 +1,5 @@
 import { gunzipSync, gzipSync } from "node:zlib";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { joinBytes, viewOf } from "../../bytes.ts";
 import { crc32c } from "../../crc32c.ts";
@@ -38,8 +38,8 @@ const plainRecords = three.subarray(batchHeaderBytes);
 const gzip: Decompressors = { gzip: (bytes) => gunzipSync(bytes) };
 
 describe("writing and reading", () => {
-  test("a written batch is accepted, and has its records at the stamped offsets", () => {
-    fc.assert(
+  test("a written batch is accepted, and has its records at the stamped offsets", async () => {
+    await fc.assert(
       fc.property(anyRecords, fc.integer({ min: 0, max: 2 ** 50 }), (records, baseOffset) => {
         const bytes = writeBatch(records);
         expect(checkBatch(bytes, bytes.length).kind).toBe("accepted");
@@ -154,8 +154,8 @@ describe("the checks of a producer's batch", () => {
     expect(new Set(kinds)).toEqual(new Set(["rejected"]));
   });
 
-  test("a damaged batch with a right checksum is rejected, or all its records can be read", () => {
-    fc.assert(
+  test("a damaged batch with a right checksum is rejected, or all its records can be read", async () => {
+    await fc.assert(
       fc.property(fc.array(fc.tuple(fc.nat(three.length - 1), fc.nat(255)), { maxLength: 3 }), (damage) => {
         const bytes = changed((view) => {
           for (const [at, byte] of damage) view.setUint8(at, byte);
@@ -254,12 +254,12 @@ describe("the checksum of consecutive batches", () => {
   const batchWith = (valueBytes: number) =>
     writeBatch([{ timestamp: 1, key: null, value: Uint8Array.from({ length: valueBytes }, (_, at) => 7 * at) }]);
 
-  test("is that of their bytes, for any mix of small and large ones", () => {
+  test("is that of their bytes, for any mix of small and large ones", async () => {
     const property = fc.property(fc.array(fc.nat(9_000), { maxLength: 6 }), (sizes) => {
       const bytes = joinBytes(sizes.map(batchWith));
       expect(checksumOfBatches(bytes)).toBe(crc32c(bytes, 0, bytes.length));
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   test("reveals a large batch that was damaged in the sender's memory", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { simpleConfiguration } from "../configuration.ts";
 import { LostEntries } from "../invariant.ts";
@@ -146,10 +146,10 @@ describe("lost, repeated and late messages", () => {
   });
 });
 
-test("for any diverging logs, compacted or not, the follower catches up without a timeout, in a step per term", () => {
+test("for any diverging logs, compacted or not, the follower catches up without a timeout, in a step per term", async () => {
   const counts = fc.array(fc.nat(2), { maxLength: 3 });
   const logs = fc.record({ shared: fc.nat(2), leader: counts, follower: counts, trailing: fc.nat(9) });
-  fc.assert(
+  await fc.assert(
     fc.property(logs, ({ shared, leader, follower, trailing }) => {
       // After the shared entries, the leader has even terms and the follower odd ones.
       const diskWith = (lengths: readonly number[], firstTerm: number): ReturnType<typeof diskOf> => {

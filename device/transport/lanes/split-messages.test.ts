@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { Append } from "../../raft/types.ts";
 import { splitMessages } from "./split-messages.ts";
@@ -13,8 +13,8 @@ test("given few small messages, then they are not split", () => {
   expect([...splitMessages(messages)]).toEqual([messages]);
 });
 
-test("given any messages, then the parts contain all of them in order, and no part of several messages is too large", () => {
-  fc.assert(
+test("given any messages, then the parts contain all of them in order, and no part of several messages is too large", async () => {
+  await fc.assert(
     fc.property(fc.array(fc.integer({ min: 0, max: 300_000 }), { minLength: 1, maxLength: 40 }), (sizes) => {
       const messages = sizes.map(append);
       const parts = [...splitMessages(messages)];

@@ -1,6 +1,6 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { cyclesPerMs } from "./avr-chip.fixture.ts";
 import { buttonPin, channels, RelayFirmware, relayHex, relayPin } from "./relay-firmware.fixture.ts";
@@ -244,10 +244,10 @@ describe("given the buttons", () => {
 });
 
 describe("given a noisy line", () => {
-  test("when any invalid bytes arrive, then nothing is cut, and the next valid line is answered", () => {
+  test("when any invalid bytes arrive, then nothing is cut, and the next valid line is answered", async () => {
     const relay = new RelayFirmware();
     const noise = fc.oneof(fc.uint8Array({ maxLength: 60 }), damagedRequests());
-    fc.assert(
+    await fc.assert(
       fc.property(noise, (bytes) => {
         relay.chip.receive(bytes);
         relay.chip.receive(Buffer.from("\n"));

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { decodeLine, encodeLine, textsIn } from "./relay-line.ts";
 
@@ -11,12 +11,12 @@ describe("a line of the relay firmware", () => {
     expect(encodeLine("123456789")).toBe("123456789*29B1\n");
   });
 
-  test("given any text, when it is encoded and decoded, then it is unchanged", () => {
-    fc.assert(fc.property(text, (each) => decodeLine(encodeLine(each).slice(0, -1)) === each));
+  test("given any text, when it is encoded and decoded, then it is unchanged", async () => {
+    await fc.assert(fc.property(text, (each) => decodeLine(encodeLine(each).slice(0, -1)) === each));
   });
 
-  test("given a line with one changed character, then it is rejected as damaged", () => {
-    fc.assert(
+  test("given a line with one changed character, then it is rejected as damaged", async () => {
+    await fc.assert(
       fc.property(text, fc.nat(), fc.integer({ min: 1, max: 127 }), (each, place, change) => {
         const line = encodeLine(each).slice(0, -1);
         const at = place % line.length;
@@ -26,8 +26,8 @@ describe("a line of the relay firmware", () => {
     );
   });
 
-  test("given complete, damaged and incomplete lines, then the texts of the complete ones are read", () => {
-    fc.assert(
+  test("given complete, damaged and incomplete lines, then the texts of the complete ones are read", async () => {
+    await fc.assert(
       fc.property(fc.array(text, { maxLength: 5 }), (texts) => {
         expect(textsIn(`#*0000\n${texts.map(encodeLine).join("")}${encodeLine("next").slice(0, -1)}`)).toEqual(texts);
       }),

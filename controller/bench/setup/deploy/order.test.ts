@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { metadataWith } from "../../../../device/removal/metadata.fixture.ts";
 import type { BoardStatus } from "../../../../device/transport/envelope.ts";
@@ -94,12 +94,12 @@ it("given a board that took a new identity, then it is known by its name", () =>
   expect([isInAgreement("b", statuses), whyNotWithout("c", statuses)]).toEqual([true, null]);
 });
 
-it("given any bench in any state, then a board that may be restarted leaves a majority that agrees", () => {
+it("given any bench in any state, then a board that may be restarted leaves a majority that agrees", async () => {
   const states = fc.array(fc.constantFrom<"well" | "away" | "candidate" | "old">("well", "away", "candidate", "old"), {
     minLength: 1,
     maxLength: 7,
   });
-  fc.assert(
+  await fc.assert(
     fc.property(states, (rest) => {
       const boards = ["a", ...rest.map((_, at) => `b${at}`)];
       const changes = { away: null, candidate: { role: "candidate" }, old: { term: 2 }, well: {} } as const;

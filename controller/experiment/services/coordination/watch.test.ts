@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { objectOr } from "../../../../device/json.ts";
 import { Tree } from "../../../../device/machine/tree/index.ts";
@@ -16,7 +16,7 @@ test("given lost queries, changes between queries and leaders without a history,
     fc.constantFrom(...paths),
   );
   await fc.assert(
-    fc.asyncProperty(fc.array(act, { minLength: 40 }), async (acts) => {
+    fc.property(fc.array(act, { minLength: 40 }), async (acts) => {
       const watched = new Watched<CoordinationEvent>();
       const left = [...acts];
       watched.step(create("/a", "before the start"));

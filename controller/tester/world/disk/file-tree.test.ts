@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { createRandom } from "../../../../device/random.ts";
 import { FileTree } from "./file-tree.ts";
@@ -115,7 +115,7 @@ const anyLine = fc.oneof(
   fc.tuple(fc.constantFrom("write", "truncate"), name, fc.nat(1_100), fc.stringMatching(/^[a-z]{1,9}$/)),
 );
 
-test("after any operations, a power cut changes nothing once everything is flushed", () => {
+test("after any operations, a power cut changes nothing once everything is flushed", async () => {
   const property = fc.property(fc.array(anyLine, { maxLength: 30, size: "max" }), fc.nat(), (lines, seed) => {
     const tree = new FileTree();
     for (const words of lines) {
@@ -128,5 +128,5 @@ test("after any operations, a power cut changes nothing once everything is flush
     tree.cutPower(createRandom(seed));
     expect(contentOf(tree)).toBe(before);
   });
-  fc.assert(property);
+  await fc.assert(property);
 });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { MessageReader } from "./encoding.ts";
 import {
@@ -27,8 +27,8 @@ describe.each(apiNames)("%s", (name: ApiName) => {
     return { name, version: first + at, correlationId: 7, clientId: "client" };
   });
 
-  test("requests and responses are unchanged after encoding and decoding, in every version", () => {
-    fc.assert(
+  test("requests and responses are unchanged after encoding and decoding, in every version", async () => {
+    await fc.assert(
       fc.property(noise, (numbers) => {
         for (const header of headers) {
           const body = request.coding.read(new Inventor(header.version, numbers));
@@ -42,8 +42,8 @@ describe.each(apiNames)("%s", (name: ApiName) => {
     );
   });
 
-  test("every truncated frame is refused, and no corrupted one throws", () => {
-    fc.assert(
+  test("every truncated frame is refused, and no corrupted one throws", async () => {
+    await fc.assert(
       fc.property(noise, fc.constantFrom(0, 0x7f, 0x80, 0xff), (numbers, byte) => {
         for (const header of headers) {
           const inventor = new Inventor(header.version, numbers);

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import { isError } from "../resp/index.ts";
 import { Glob } from "./glob.ts";
@@ -21,7 +21,7 @@ test.each([
   expect([matching, other].map((name) => compiled(pattern).matches(name))).toEqual([true, false]);
 });
 
-test("a pattern of several words of bits matches what its regular expression does", () => {
+test("a pattern of several words of bits matches what its regular expression does", async () => {
   const element = fc.constantFrom<readonly [string, string]>(["a", "a"], ["b", "b"], ["?", "b"], ["[ab]", "a"]);
   const elements = fc.array(element, { minLength: 1, maxLength: 100, size: "max" });
   const property = fc.property(elements, fc.nat(100), fc.nat(100), fc.nat(2), (parts, starAt, extraAt, extra) => {
@@ -30,7 +30,7 @@ test("a pattern of several words of bits matches what its regular expression doe
     const expression = new RegExp(`^${pattern.join("").replaceAll("?", ".").replace("*", ".*")}$`);
     expect(compiled(pattern.join("")).matches(name.join(""))).toBe(expression.test(name.join("")));
   });
-  fc.assert(property);
+  await fc.assert(property);
 });
 
 test("a pattern with many stars takes a few steps for a long name that almost matches", () => {

@@ -1,24 +1,29 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { redisRules } from "../rules.ts";
 import { TestBoard } from "./board.fixture.ts";
 import { limits, listedBytes } from "./limits.ts";
 
 describe("the order of replies", () => {
-  test("whenever replies settle and however the bytes are split, a client receives them in the order of its requests", () => {
+  test("whenever replies settle and however the bytes are split, a client receives them in the order of its requests", async () => {
     const names = fc.array(fc.constantFrom("INCR", "incr", "Incr"), { minLength: 1, maxLength: 300, size: "max" });
-    fc.assert(
-      fc.property(names, fc.integer({ min: 1, max: 3_000 }), fc.infiniteStream(fc.nat()), (asked, size, choices) => {
-        const board = new TestBoard();
-        board.holds = { INCR: false, Incr: true };
-        const client = board.connect();
-        const text = asked.map((name) => `${name} n\r\n`).join("");
-        for (let at = 0; at < text.length; at += size) client.write(text.slice(at, at + size));
-        for (board.settle(); board.held.length > 0; board.settle()) {
-          board.held.splice(choices.next().value % board.held.length, 1)[0]?.();
-        }
-        expect(client.replies()).toEqual(asked.map((_, at) => at + 1));
-      }),
+    await fc.assert(
+      fc.property(
+        names,
+        fc.integer({ min: 1, max: 3_000 }),
+        fc.iterator(fc.nat(), { minLength: Infinity }),
+        (asked, size, choices) => {
+          const board = new TestBoard();
+          board.holds = { INCR: false, Incr: true };
+          const client = board.connect();
+          const text = asked.map((name) => `${name} n\r\n`).join("");
+          for (let at = 0; at < text.length; at += size) client.write(text.slice(at, at + size));
+          for (board.settle(); board.held.length > 0; board.settle()) {
+            board.held.splice(choices.next().value % board.held.length, 1)[0]?.();
+          }
+          expect(client.replies()).toEqual(asked.map((_, at) => at + 1));
+        },
+      ),
       { numRuns: 30 },
     );
   });

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, test } from "vitest";
 import type { AddressedMessage, PortEffects } from "../../gateway.ts";
 import { redisRules } from "../rules.ts";
@@ -242,7 +242,7 @@ test("when the server closes a connection, then its last bytes arrive first, and
   expect([a.relay.nextWakeUs(), b.relay.nextWakeUs()]).toEqual([Number.POSITIVE_INFINITY, Number.POSITIVE_INFINITY]);
 });
 
-test("whatever is lost, a client receives a prefix of its replies, and all of them unless it is closed", () => {
+test("whatever is lost, a client receives a prefix of its replies, and all of them unless it is closed", async () => {
   const write = fc.tuple(fc.integer({ min: 1, max: 3 }), fc.constantFrom(1, 100, 70_000, 300_000));
   const property = fc.property(fc.array(write), fc.array(fc.nat(60), { maxLength: 2 }), (writes, lost) => {
     const bench = new Bench();
@@ -263,7 +263,7 @@ test("whatever is lost, a client receives a prefix of its replies, and all of th
       return closed.has(id) ? lost.length > 0 && all.startsWith(got) : all === got;
     });
   });
-  fc.assert(property, { numRuns: 30 });
+  await fc.assert(property, { numRuns: 30 });
 });
 
 test("malformed messages are ignored", () => {

@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { bytesOf, textOf } from "./binary.ts";
 import { ReplyParser } from "./client.ts";
@@ -21,7 +21,7 @@ test.each<[Reply, string, string?]>([
   expect([textOf(encodeReply(reply, 2)), textOf(encodeReply(reply, 3))]).toEqual([resp2, resp3]);
 });
 
-test("a client decodes any replies, whatever the size of the pieces", () => {
+test("a client decodes any replies, whatever the size of the pieces", async () => {
   const binary = fc.uint8Array().map((bytes) => textOf(bytes));
   const { reply } = fc.letrec<{ reply: Reply; items: Reply[] }>((tie) => ({
     items: fc.array(tie("reply"), { maxLength: 4 }),
@@ -44,7 +44,7 @@ test("a client decodes any replies, whatever the size of the pieces", () => {
     while (writer.waitingBytes > 0) received.push(...parser.add(writer.take(size)));
     expect(received).toEqual(steps.map(([each]) => each));
   });
-  fc.assert(property, { numRuns: inject("isThorough") ? 3_000 : 100 });
+  await fc.assert(property, { numRuns: inject("isThorough") ? 3_000 : 100 });
 });
 
 test("a reply of many gigabytes is written piece by piece", () => {

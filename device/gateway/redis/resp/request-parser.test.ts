@@ -1,4 +1,4 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, inject, test } from "vitest";
 import { bytesOf, textOf } from "./binary.ts";
 import { encodeRequest } from "./client.ts";
@@ -37,37 +37,37 @@ function parse(text: string, sizes: readonly number[] = [text.length]): readonly
 const encoded = (requests: readonly Request[]) => requests.map((request) => textOf(encodeRequest(request))).join("");
 
 describe("any input", () => {
-  test("requests arrive unchanged, however their bytes are split", () => {
+  test("requests arrive unchanged, however their bytes are split", async () => {
     const property = fc.property(anyRequests, anySplit, (requests, sizes) => {
       expect(parse(encoded(requests), sizes)).toEqual(requests);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test("truncated input gives its complete requests, and no error", () => {
+  test("truncated input gives its complete requests, and no error", async () => {
     const property = fc.property(anyRequests, fc.nat(300), anySplit, (requests, length, sizes) => {
       const complete = requests.filter((_, at) => encoded(requests.slice(0, at + 1)).length <= length);
       expect(parse(encoded(requests).slice(0, length), sizes)).toEqual(complete);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test("garbage spares the requests before it, and its result does not depend on the split", () => {
+  test("garbage spares the requests before it, and its result does not depend on the split", async () => {
     const property = fc.property(anyRequests, anyGarbage, anySplit, (requests, garbage, sizes) => {
       const results = parse(encoded(requests) + garbage, sizes);
       expect(results).toEqual([...requests, ...parse(garbage)]);
       expect(results).not.toContainEqual([]);
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
-  test("one wrong byte gives the same result in any split", () => {
+  test("one wrong byte gives the same result in any split", async () => {
     const property = fc.property(anyRequests, fc.nat(), fragment, anySplit, (requests, place, wrong, sizes) => {
       const text = encoded([["GET", "k"], ...requests]);
       const damaged = text.slice(0, place % text.length) + wrong + text.slice((place % text.length) + 1);
       expect(parse(damaged, sizes)).toEqual(parse(damaged));
     });
-    fc.assert(property, runs);
+    await fc.assert(property, runs);
   });
 
   test("chunks that wait unread keep their order", () => {

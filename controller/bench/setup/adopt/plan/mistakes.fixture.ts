@@ -1,7 +1,7 @@
 /** For tests: mistakes that happen to a rack, the adoptions with which an operator responds, and what those must never do. */
 
 import { strict as assert } from "node:assert";
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { UserError } from "../../../../base/shell.ts";
 import { isSameAuthority } from "../../../keys/authority-id.ts";
 import { noData } from "../machines/installation.ts";

@@ -1,10 +1,10 @@
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { histories, play } from "./mistakes.fixture.ts";
 import { RackModel } from "./rack-model.fixture.ts";
 
-test("after any mistakes, an adoption stops no cluster that has a quorum, and loses no write that its plan does not name", () => {
-  fc.assert(
+test("after any mistakes, an adoption stops no cluster that has a quorum, and loses no write that its plan does not name", async () => {
+  await fc.assert(
     fc.property(histories, (history) => play(new RackModel(), history)),
     { numRuns: inject("isThorough") ? 3_000 : 200 },
   );

@@ -1,6 +1,6 @@
 /** A cluster's life as a random series of events. After each, one command must set it right, however often it is interrupted. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { expect, inject, test } from "vitest";
 import { parseBench } from "../../../../../hardware/bench.ts";
 import type { Pi } from "./model-boards.fixture.ts";
@@ -51,7 +51,7 @@ const events = {
 
 const kinds = fc.constantFrom<keyof typeof events>("add", "move", "replace", "renewKeys", "remove");
 
-test("after any events and interruptions, all Pis vote with their data, at the addresses in the bench's file", () => {
+test("after any events and interruptions, all Pis vote with their data, at the addresses in the bench's file", async () => {
   const lives = fc.property(choices, fc.array(fc.tuple(kinds, choices), { maxLength: 6 }), (first, later) => {
     const rack = new RackModel();
     let serial = 0;
@@ -70,7 +70,7 @@ test("after any events and interruptions, all Pis vote with their data, at the a
       else expect(rack.folder.authority).toEqual(formerKeys ?? expect.anything());
     }
   });
-  fc.assert(lives, { numRuns: inject("isThorough") ? 1_000 : 40 });
+  await fc.assert(lives, { numRuns: inject("isThorough") ? 1_000 : 40 });
 });
 
 function picked({ pis }: RackModel, picks: readonly number[]): readonly Pi[] {

@@ -1,6 +1,6 @@
 /** The traffic of Redis, ZooKeeper and Kafka as a run's events show it. */
 
-import fc from "fast-check";
+import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { batchOf, fetchOf, produceOf } from "../../../../../device/gateway/kafka/cluster.fixture.ts";
 import * as kafka from "../../../../../device/gateway/kafka/codec/index.ts";
@@ -215,14 +215,17 @@ describe("Kafka", () => {
   });
 });
 
-test.each(builtInServices)("bytes that %s would refuse never throw, and only their number is shown", (service) => {
-  const refused = createServiceReaders()(service).readClient("*secret\r\n");
-  expect(refused.map((body) => bodyText(body, 80))).toEqual(["<9 bytes in an unknown protocol>"]);
-  const chunk = fc.uint8Array({ size: "medium" }).map((bytes) => dataOf(bytes));
-  const framed = chunk.map((data) => `\0\0\0${String.fromCharCode(data.length)}${data}`);
-  const readsAll = (chunks: readonly string[]): void => {
-    const reader = createServiceReaders()(service);
-    for (const [at, data] of chunks.entries()) reader[at % 2 === 0 ? "readClient" : "readServer"](data);
-  };
-  fc.assert(fc.property(fc.array(fc.oneof(chunk, framed)), readsAll));
-});
+test.each(builtInServices)(
+  "bytes that %s would refuse never throw, and only their number is shown",
+  async (service) => {
+    const refused = createServiceReaders()(service).readClient("*secret\r\n");
+    expect(refused.map((body) => bodyText(body, 80))).toEqual(["<9 bytes in an unknown protocol>"]);
+    const chunk = fc.uint8Array({ size: "medium" }).map((bytes) => dataOf(bytes));
+    const framed = chunk.map((data) => `\0\0\0${String.fromCharCode(data.length)}${data}`);
+    const readsAll = (chunks: readonly string[]): void => {
+      const reader = createServiceReaders()(service);
+      for (const [at, data] of chunks.entries()) reader[at % 2 === 0 ? "readClient" : "readServer"](data);
+    };
+    await fc.assert(fc.property(fc.array(fc.oneof(chunk, framed)), readsAll));
+  },
+);
