@@ -14,8 +14,6 @@ declare module "vitest" {
 setFlagsFromString("--no-turbo-inlining");
 setFlagsFromString("--no-parallel-scavenge");
 setFlagsFromString("--min-semi-space-size=16");
-// Later versions lack this flag, and wait longer by themselves before they optimize.
-if (process.version.startsWith("v20.")) setFlagsFromString("--interrupt-budget=500000");
 
 const usual = {
   environment: "node",

@@ -13,9 +13,9 @@ const usual = {
   environment: "node",
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
-  setupFiles: "test/seed.ts",
+  setupFiles: ["test/seed.ts", "test/child-node.fixture.mjs"],
   env: {
-    // With this variable, each process of Node 20 would first parse all certificates, which takes 70 ms.
+    // With this variable, a board's Node 20 would first parse all certificates, which takes 70 ms.
     NODE_EXTRA_CA_CERTS: "",
     // Debian keeps programs such as mosquitto in folders that only root has in its PATH.
     PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`,

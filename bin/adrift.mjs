@@ -1,21 +1,15 @@
 #!/usr/bin/env node
 // Even Node 12 must be able to print the refusal below. So this file has no top-level await and no newer syntax.
 
-const [major, minor] = process.versions.node.split(".").map(Number);
-// Node 21 and early versions of 22 lack parts of 20.19.
-const isSupported = (major === 20 && minor >= 19) || (major === 22 && minor >= 3) || major > 22;
-
-if (isSupported) {
+if (Number.parseInt(process.versions.node, 10) >= 26) {
   process.once("beforeExit", reportDeadlock);
   void start().then(() => process.off("beforeExit", reportDeadlock));
 } else {
   const advice =
     "SUDO_USER" in process.env
       ? 'sudo does not use your own Node. Put this before the command instead: sudo env "PATH=$PATH"'
-      : "Install Node 24 from https://nodejs.org.";
-  process.stderr.write(
-    `Adrift needs Node 20.19, 22.3 or later, but ${process.execPath} is ${process.version}.\n${advice}\n`,
-  );
+      : "Install Node 26 from https://nodejs.org.";
+  process.stderr.write(`Adrift needs Node 26 or later, but ${process.execPath} is ${process.version}.\n${advice}\n`);
   process.exitCode = 64;
 }
 

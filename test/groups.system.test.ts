@@ -63,23 +63,17 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     expect(status).toBe(1);
   });
 
-  test("each slow test runs once: a simulation on the recommended Node, and a real board on the oldest", () => {
-    const { stdout } = withParts(`tests() { for file in "\${@:7}"; do echo "$2 $file"; done; }; run_part slow`);
-    const runs = stdout.trim().split("\n");
-    expect(runs.map((run) => run.split(" ")[1]).toSorted()).toEqual(filesOf("--project=slow").toSorted());
-    expect(runs).toContain("24 sim/hostile/run.slow.test.ts");
-    expect(runs).toContain("20.19.0 device/board/board.slow.test.ts");
-  });
-
   test("virtual time is compared with plain Node on exactly the versions that the preload takes for tested", () => {
     const { testedMajors } = createRequire(import.meta.url)("../device/program/virtual-time/untested/index.cjs");
+    const versionOf = "versionOf() { if [ $1 = with_child_node ]; then cut -d. -f1 <<<$2; else echo 26; fi; }";
     const versionsOf = (part: string) =>
-      withParts(`tests() { [[ $* == *untested-node ]] || echo "\${2%%.*}"; }; run_part ${part}`)
+      withParts(`tests() { [[ $* == *untested-node ]] || versionOf "$@"; }; ${versionOf}; run_part ${part}`)
         .stdout.trim()
         .split("\n")
-        .map(Number);
+        .map(Number)
+        .toSorted();
     expect(versionsOf("plain-node")).toEqual(testedMajors);
-    expect(versionsOf("gate-virtual-time")).toEqual([20, 24]);
+    expect(versionsOf("gate-virtual-time")).toEqual([20, 26]);
     expect(testedMajors).not.toContain(Number(withParts("echo $untested_node").stdout));
   });
 
@@ -99,7 +93,8 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     { selection: "true", parts: "static quick demo:" },
     {
       selection: "echo slow a; false",
-      parts: "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone:",
+      parts:
+        "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone gate-board-node:",
     },
   ])("given --since, when the selection is `$selection`, then it runs $parts", ({ selection, parts }) => {
     const standIns = `install_dependencies() { :; }; npx() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;

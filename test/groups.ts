@@ -22,7 +22,7 @@ const folders = ["device", "hardware", "sim", "controller", "test"];
 /** At least one test on real processes for every promise of safety, every service and every way to install. */
 export const gate: readonly Group[] = [
   {
-    // They only simulate, so they run on the recommended Node, which is faster than the oldest.
+    // They only simulate.
     name: "gate-simulating",
     filesAtOnce: 2,
     minutesMax: 25,

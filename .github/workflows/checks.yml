@@ -28,12 +28,12 @@ jobs:
             sudo apparmor_parser --remove /etc/apparmor.d/usr.sbin.rsyslogd
           fi
       # The scripts install Debian 12's packages, as root, who does not own the checkout. System tests create network namespaces and
-      # loop devices, and wait for orphaned processes to disappear. Node 20 is the version in Adrift's own card image.
+      # loop devices, and wait for orphaned processes to disappear.
       - name: The gate for each change, and all checks each night and on request
         env:
           SCRIPT: ${{ (github.event_name == 'push' || github.event_name == 'pull_request') && '.ci/run' || '.ci/full' }}
         run: >-
-          docker run --rm --privileged --init --volume /dev:/dev --volume /var/tmp --volume "$PWD:/adrift" --workdir /adrift node:20-bookworm
+          docker run --rm --privileged --init --volume /dev:/dev --volume /var/tmp --volume "$PWD:/adrift" --workdir /adrift node:26-bookworm
           sh -c "git config --system --add safe.directory '*' && $SCRIPT"
 
   audit:
@@ -46,7 +46,7 @@ jobs:
           persist-credentials: false
       - uses: actions/setup-node@v7
         with:
-          node-version: 24
+          node-version: 26
       - name: The packages that users install
         run: npm audit --omit=dev
       # Some development packages reach users in bundles.

@@ -37,8 +37,7 @@ export type BenchAction =
   | { readonly kind: "addMembers" | "removeMembers" | "demoteMembers"; readonly boards: readonly string[] };
 
 export type DiskCondition =
-  | { readonly kind: "healthy" | "stalled" | "full" }
-  | { readonly kind: "slow"; readonly flushUs: number };
+  { readonly kind: "healthy" | "stalled" | "full" } | { readonly kind: "slow"; readonly flushUs: number };
 
 /**
  * How a node lies to others. `two-faced`: every second node gets false values. `echoes-falsely`: all nodes get the same false

@@ -43,15 +43,14 @@ describe("given a checkout whose command prints a word from another module", () 
 
   test.each([
     ["18.20.4", 64],
-    ["20.18.3", 64],
-    ["20.19.0", 0],
-    ["21.7.3", 64],
-    ["22.2.0", 64],
-    ["22.3.0", 0],
-    ["24.0.0", 0],
+    ["20.19.0", 64],
+    ["24.11.0", 64],
+    ["25.9.0", 64],
+    ["26.0.0", 0],
+    ["27.0.0", 0],
   ])("when Node is %s, then the status is %i", (version, status) => {
     const pretend = `data:text/javascript,Object.defineProperty(process.versions, "node", { value: "${version}" })`;
-    const refusal = { stdout: "", stderr: expect.stringMatching(/^Adrift needs Node 20.19/) };
+    const refusal = { stdout: "", stderr: expect.stringMatching(/^Adrift needs Node 26/) };
     expect(adrift("--import", pretend)).toMatchObject({ status, ...(status === 0 ? { stdout: "one" } : refusal) });
   });
 

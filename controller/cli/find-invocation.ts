@@ -1,6 +1,6 @@
 /** Finds out how the user called Adrift. A process sees only the path of its script, not the words that were typed. */
 
-import { type PlatformPath, posix, win32 } from "node:path";
+import { posix, win32 } from "node:path";
 import { commandText } from "../base/command-text.ts";
 
 /** What a process knows about its start. */
@@ -32,7 +32,7 @@ export function findInvocation({ script, realScript, folder, environment, platfo
 }
 
 /** The folders that may contain a command `adrift` for this script. */
-function commandFolders(script: string, paths: PlatformPath): readonly string[] {
+function commandFolders(script: string, paths: typeof posix): readonly string[] {
   if (paths.basename(script) === "adrift") return [paths.dirname(script)];
   // On Windows, a batch file starts the script: in `node_modules\.bin` of a project, or beside the global `node_modules`.
   const modules = paths.resolve(script, "../../..");

@@ -80,7 +80,7 @@ export class Home {
   mirrorNode(): string {
     const name = `node-${process.version}-linux-${process.arch}`;
     const script = `
-      install -D "$0" node/latest-v24.x/${name}/bin/node && cd node/latest-v24.x
+      install -D "$0" node/latest-v26.x/${name}/bin/node && cd node/latest-v26.x
       tar -c --owner=1000 --remove-files ${name} | gzip -1 >${name}.tar.gz
       sha256sum ${name}.tar.gz >SHASUMS256.txt`;
     execFileSync("sh", ["-ec", script, process.execPath], { cwd: join(this.#folder, "www") });

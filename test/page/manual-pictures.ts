@@ -43,7 +43,7 @@ async function filmFirstScreen(page: Page): Promise<void> {
   let frames = 0;
   /** Films until the sentence has contained a text for this long. */
   async function film(text: string, forMs: number): Promise<void> {
-    for (let leftMs = forMs; leftMs > 0; ) {
+    for (let leftMs = forMs; leftMs > 0;) {
       if (frames === framesMax) throw new Error(`The first screen never says "${text}".`);
       await page.clock.runFor(frameMs);
       await page.screenshot({ path: join(folder, `${frames}.png`) });

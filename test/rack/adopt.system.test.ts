@@ -41,7 +41,7 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
 
   beforeAll(async () => {
     room = await Classroom.create();
-    const node = `node-v24.1.0-linux-${process.arch}`;
+    const node = `node-v26.1.0-linux-${process.arch}`;
     const key = room.laptop.sh(`cd /home/teacher; mkdir .ssh my-rack other
       ssh-keygen -q -t ed25519 -N '' -f .ssh/id_ed25519; cat .ssh/id_ed25519.pub
       echo '${sshConfiguration}' >.ssh/config

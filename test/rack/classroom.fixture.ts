@@ -125,11 +125,11 @@ export class Classroom {
 
   /** The laptop is also the switch and the broker's machine. Its folder `/downloads` has the system and Node. */
   #setUpLaptop(command: string): void {
-    const node = "node-v24.1.0-linux-arm64";
+    const node = "node-v26.1.0-linux-arm64";
     mkdirSync(join(this.#folder, node, "bin"), { recursive: true });
     writeFileSync(join(this.#folder, node, "bin/node"), nodeOnBoards, { mode: 0o755 });
     makeStockImage(join(this.#folder, "raspios-lite.img"), cloudInitFiles);
-    execFileSync("sh", ["-ec", `xz -0 raspios-lite.img; tar -cJf node-v24-linux-arm64.tar.xz ${node}`], {
+    execFileSync("sh", ["-ec", `xz -0 raspios-lite.img; tar -cJf node-v26-linux-arm64.tar.xz ${node}`], {
       cwd: this.#folder,
     });
     // The fields of the real lsblk, which controller/bench/setup/cards/drives.system.test.ts runs with the same parser.

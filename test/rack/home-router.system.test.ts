@@ -74,7 +74,7 @@ describe.skipIf(lacks(...classroomParts, "nft"))("three boards with a broker eac
     for (const [at, name] of boardNames.entries()) {
       room.insertCard(name);
       // These boards have no Internet access.
-      await type(`${commands[1 + at]} --node node-v24-linux-arm64.tar.xz`);
+      await type(`${commands[1 + at]} --node node-v26-linux-arm64.tar.xz`);
     }
     const running = run(commands[4] ?? "");
     const { status, screen } = await room.type("npx adrift status");

@@ -22,7 +22,7 @@ describe.skipIf(lacks(...classroomParts, ...packages))(
     afterAll(() => rack?.room.close());
 
     async function install(boards: readonly string[]): Promise<void> {
-      const files = "--image raspios-lite.img.xz --node node-v24-linux-arm64.tar.xz";
+      const files = "--image raspios-lite.img.xz --node node-v26-linux-arm64.tar.xz";
       await rack.type("npx adrift init");
       for (const board of boards)
         await rack.type(`sudo npx --no-install adrift flash ${board} ${files} --drive /dev/sdb`);

@@ -117,7 +117,7 @@ class Writer {
 
   async run(name: string): Promise<void> {
     // A failed command may have been executed, so the writer stops only after a success, unless the test has ended.
-    for (let hasFailed = false; !this.isAbandoned && (hasFailed || !this.isStopped); ) {
+    for (let hasFailed = false; !this.isAbandoned && (hasFailed || !this.isStopped);) {
       const key = `${name} ${this.keys.length}`;
       try {
         await this.#send("SET", key, key);

@@ -66,7 +66,9 @@ export class Wine {
 
   /** Starts a command of Adrift, whose words are separated by spaces. */
   start(command: string): Started {
-    return this.#start(this.project, "node", "node_modules\\adrift-raft\\bin\\adrift.mjs", ...command.split(" "));
+    // `bin/adrift.mjs` would refuse this Node, but Node 26 does not start under Wine 8.
+    const main = "node_modules\\adrift-raft\\dist\\controller\\cli\\main.js";
+    return this.#start(this.project, "node", main, ...command.split(" "));
   }
 
   /** Runs a command of Adrift, checks its exit status, and returns its output. */

@@ -22,8 +22,7 @@ export type TypedOperation =
 
 /** The outcome of an operation. */
 export type Outcome =
-  | { readonly type: "ok"; readonly result: Json }
-  | { readonly type: "fail" | "info"; readonly error: string };
+  { readonly type: "ok"; readonly result: Json } | { readonly type: "fail" | "info"; readonly error: string };
 
 /**
  * Executes an operation and prints the result. Exits with `done` on success, with `failed` if it had no effect (also for a

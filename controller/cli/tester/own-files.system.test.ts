@@ -201,8 +201,6 @@ http.server.HTTPServer(("127.0.0.1", int(os.environ["PORT"])), Handler).serve_fo
   expect(read(folder, "db.json")).toBe('{"seeded":1}');
 });
 
-const hasSqlite = process.getBuiltinModule("node:sqlite") !== undefined;
-
 /** `put` is the body of a function, in which `remove` and `insert` are SQL. */
 const inSqlite = (put: string, path = "app.db") => `
   const database = new (require("node:sqlite").DatabaseSync)(${JSON.stringify(path)});
@@ -215,7 +213,7 @@ const inSqlite = (put: string, path = "app.db") => `
 
 const inTransaction = 'database.exec("BEGIN;" + remove); database.prepare(insert).run(); database.exec("COMMIT");';
 
-test.runIf(hasSqlite).each([
+test.each([
   ["two statements", "invalid", "database.prepare(remove).run(); database.prepare(insert).run();"],
   ["one exec", "invalid", "database.exec(remove + insert);"],
   ["a transaction", "valid", inTransaction],
@@ -231,7 +229,7 @@ test.runIf(hasSqlite).each([
   ]);
 });
 
-test.runIf(hasSqlite)("a power cut does not reach a database in the project", async () => {
+test("a power cut does not reach a database in the project", async () => {
   const { verdict, promises } = await createProject().testStore(
     inSqlite(inTransaction),
     "--node-count 1 --nemesis power-cut",
@@ -239,7 +237,7 @@ test.runIf(hasSqlite)("a power cut does not reach a database in the project", as
   expect([verdict, promises.at(-1).reason]).toEqual(["unknown", expect.stringContaining("./app.db")]);
 });
 
-test.runIf(hasSqlite)("nodes that share a database elsewhere get no verdict", async () => {
+test("nodes that share a database elsewhere get no verdict", async () => {
   const file = join(temporaryFolder(), "shared.db");
   const { verdict, promises } = await createProject().testStore(inSqlite(inTransaction, file), "--node-count 2");
   expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(file)]);

@@ -75,11 +75,9 @@ function withoutCertificates(command: ProgramCommand): NodeJS.ProcessEnv {
 
 /**
  * Spares a server the garbage collections while it loads its modules, which free little. `NODE_OPTIONS` does not allow this flag.
- * Before Node 24 it costs more than it saves, since V8 then rejects the cached code of Node's own modules.
  */
 function withLargeYoungGeneration(command: ProgramCommand): readonly string[] {
-  const isFaster = startsServerWithNode(command) && Number.parseInt(process.versions.node, 10) >= 24;
-  return isFaster ? ["--min-semi-space-size=32", ...command.args] : command.args;
+  return startsServerWithNode(command) ? ["--min-semi-space-size=32", ...command.args] : command.args;
 }
 
 function startsServerWithNode({ file, isServer }: ProgramCommand): boolean {

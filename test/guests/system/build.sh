@@ -4,10 +4,10 @@ set -euo pipefail
 folder=/var/cache/adrift-guests/$(sha256sum <"$0" | cut -c1-16)
 
 # Like pi-gen (scripts/common), start from Debian's base system without ifupdown. These are the packages of its stages 1 and 2 that
-# Adrift meets, and mtools for the laptop.
+# Adrift meets, and mtools for the laptop. There, libatomic1 comes with build-essential.
 packages=(
   systemd-timesyncd dbus libpam-systemd cloud-init netplan.io network-manager avahi-daemon libnss-mdns
-  ssh sudo ethtool xz-utils curl ca-certificates mtools
+  ssh sudo ethtool xz-utils curl ca-certificates libatomic1 mtools
 )
 
 build() {

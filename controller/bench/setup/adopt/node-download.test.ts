@@ -5,9 +5,9 @@ import type { AddressInfo } from "node:net";
 import { expect, onTestFinished, test } from "vitest";
 import { downloadNode } from "./node-download.ts";
 
-const name = "node-v24.1.0-linux-arm64.tar.gz";
+const name = "node-v26.1.0-linux-arm64.tar.gz";
 /** The output of sha256sum, as described in "Verifying binaries" in the README of nodejs/node. */
-const sums = `${"0".repeat(64)}  node-v24.1.0-darwin-arm64.tar.gz
+const sums = `${"0".repeat(64)}  node-v26.1.0-darwin-arm64.tar.gz
 ${createHash("sha256").update("node").digest("hex")}  ${name}
 `;
 

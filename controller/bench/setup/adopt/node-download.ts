@@ -15,10 +15,10 @@ const reportEveryMs = 5_000;
 /** What a download reports to, and its limit. */
 export type Watch = { readonly log: (line: string) => void; readonly silenceMs?: number };
 
-/** The URL of the folder with the latest Node 24. node-gyp reads the same variable. */
+/** The URL of the folder with the latest Node 26. node-gyp reads the same variable. */
 export function nodeReleaseUrl(): string {
   const mirror = process.env["NODEJS_ORG_MIRROR"] || "https://nodejs.org/dist";
-  return `${mirror.replace(/\/+$/, "")}/latest-v24.x/`;
+  return `${mirror.replace(/\/+$/, "")}/latest-v26.x/`;
 }
 
 /** Downloads the archive for a platform, such as `linux-arm64`, and verifies its checksum. @throws {BenchFailure} */
@@ -37,7 +37,7 @@ export async function downloadNode(platform: string, releaseUrl: string, watch: 
     const reason = messageOf(error instanceof Error ? (error.cause ?? error) : error);
     throw new BenchFailure(
       printable(
-        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v24.…${ending} yourself, and add --node FILE.`,
+        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v26.…${ending} yourself, and add --node FILE.`,
       ),
     );
   }

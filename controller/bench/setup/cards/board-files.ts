@@ -131,7 +131,7 @@ function copiesOf(
 export function refuseWithoutNode({ kind }: StockSystem, { board, address }: BoardCard, hasNode: boolean): void {
   if (hasNode || kind === "adrift image") return;
   const download =
-    "download Node 24 for Linux arm64 (node-v24.….tar.xz) from https://nodejs.org/dist/latest-v24.x/, and add --node FILE.";
+    "download Node 26 for Linux arm64 (node-v26.….tar.xz) from https://nodejs.org/dist/latest-v26.x/, and add --node FILE.";
   if (address !== null) {
     throw new UserError(
       `${board} has the fixed address ${address}, so it cannot download Node from the Internet. Add it to the card: ${download}`,

@@ -27,8 +27,7 @@ export const thisMachine: FlashMachine = { listDrives, openDrive, now: () => new
 
 /** The result of each card, or why the writing has ended early. */
 export type FlashOutcome =
-  | { readonly results: readonly CardResult[] }
-  | { readonly error: UserError; readonly hasBegun: boolean };
+  { readonly results: readonly CardResult[] } | { readonly error: UserError; readonly hasBegun: boolean };
 
 /** Writes all cards, with a progress bar. The drives are checked again first. */
 export async function carryOutFlash(shell: Shell, plan: FlashPlan, machine: FlashMachine): Promise<FlashOutcome> {

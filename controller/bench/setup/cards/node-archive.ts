@@ -14,7 +14,7 @@ const archiveMebibytesMax = 128;
 
 /** Reads the archive. @throws {UserError} if it is missing, cut off, or something else. `name` is for messages. */
 export async function readNodeArchive(path: string, name: string, wanted = "linux-arm64"): Promise<NodeArchive> {
-  const whatToTake = `Take node-v24.…-${wanted}.tar.xz from https://nodejs.org/dist/latest-v24.x/.`;
+  const whatToTake = `Take node-v26.…-${wanted}.tar.xz from https://nodejs.org/dist/latest-v26.x/.`;
   const content = await readWithinLimit(path).catch((error: unknown) => {
     throw new UserError(`${name} cannot be read: ${messageOf(error)}. ${whatToTake}`);
   });

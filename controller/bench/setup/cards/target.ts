@@ -91,7 +91,7 @@ function targetOn(file: FileHandle, path: string, name: string): Target {
     path,
     async write(offset, bytes) {
       try {
-        for (let at = 0; at < bytes.length; ) {
+        for (let at = 0; at < bytes.length;) {
           const { bytesWritten } = await file.write(bytes, at, bytes.length - at, offset + at);
           at += bytesWritten;
         }
@@ -106,7 +106,7 @@ function targetOn(file: FileHandle, path: string, name: string): Target {
     },
     async *read(offset, length) {
       try {
-        for (let at = offset; at < offset + length; ) {
+        for (let at = offset; at < offset + length;) {
           const size = Math.min(readBytes, offset + length - at);
           const { buffer, bytesRead } = await file.read(Buffer.alloc(size), 0, size, at);
           if (bytesRead === 0) return;
