@@ -7,7 +7,7 @@ const chunk = 4_096;
 export function decodeUtf8(bytes: Uint8Array): string {
   if (!bytes.some((byte) => byte > 0x7f)) return asciiOf(bytes);
   let text = "";
-  for (let at = 0; at < bytes.length; ) {
+  for (let at = 0; at < bytes.length;) {
     const [point, length] = pointAt(bytes, at);
     text += String.fromCodePoint(point);
     at += length;

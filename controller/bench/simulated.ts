@@ -63,7 +63,7 @@ export function simulateInRealTime(
   });
 
   async function keepPace(): Promise<void> {
-    for (let lastUs = time.nowUs(); !isClosed; ) {
+    for (let lastUs = time.nowUs(); !isClosed;) {
       await time.sleep(stepUs);
       const passedUs = time.nowUs() - lastUs;
       lastUs += passedUs;

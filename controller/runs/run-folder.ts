@@ -246,7 +246,7 @@ class LineFile {
     try {
       this.#descriptor ??= openSync(this.#path, "w");
       const data = Buffer.from(text + this.tail);
-      for (let at = 0; at < data.length; ) at += writeSync(this.#descriptor, data, at, null, this.#bytes + at);
+      for (let at = 0; at < data.length;) at += writeSync(this.#descriptor, data, at, null, this.#bytes + at);
       this.#bytes += Buffer.byteLength(text);
     } catch (error) {
       this.#failure = { error };

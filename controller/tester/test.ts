@@ -77,9 +77,7 @@ export type ProgramOnBoards = {
 
 /** A program that has not yet been probed for whether it acts in turns. */
 export type NodeProgramGiven =
-  | Pick<CommandProgram, "kind" | "command">
-  | ({ readonly kind: "file" } & FunctionFile)
-  | ProgramOnBoards;
+  Pick<CommandProgram, "kind" | "command"> | ({ readonly kind: "file" } & FunctionFile) | ProgramOnBoards;
 
 /** Follows the runs. */
 export type TestWatcher = RunWatcher &

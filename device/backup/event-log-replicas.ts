@@ -91,12 +91,9 @@ function consumedOffsets({ machines }: MachineHost): ReadonlyMap<string, number>
 /** Visits the batches that end within the extent's offsets, several at a time. */
 function* readExtent({ board, disk }: Copy, extent: Extent, visit: (batches: Uint8Array) => Task<void>): Task<void> {
   const reader = new FrameReader(disk, extent.file, extent.position);
-  for (let offset = 0; offset < extent.endOffset; ) {
+  for (let offset = 0; offset < extent.endOffset;) {
     const batches: Uint8Array[] = [];
-    for (
-      const endPosition = reader.position + partBytes;
-      reader.position < endPosition && offset < extent.endOffset;
-    ) {
+    for (const endPosition = reader.position + partBytes; reader.position < endPosition && offset < extent.endOffset;) {
       const batch = yield* reader.next();
       if (batch === null) {
         const message = `${extent.file} of ${board} has changed since it was verified. Repeat the command.`;

@@ -28,7 +28,7 @@ async function run({ settings }: BrokerOrder): Promise<void> {
   } catch (error) {
     report({ type: "failed", message: messageOf(error) });
     process.exitCode = 1;
-    process.disconnect();
+    process.disconnect?.();
   }
 }
 

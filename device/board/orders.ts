@@ -15,8 +15,7 @@ export type Order =
 
 /** `slow`: each flush takes at least `flushUs`. `stalled`: no operation completes. `full`: writes fail. */
 export type DiskCondition =
-  | { readonly kind: "healthy" | "stalled" | "full" }
-  | { readonly kind: "slow"; readonly flushUs: number };
+  { readonly kind: "healthy" | "stalled" | "full" } | { readonly kind: "slow"; readonly flushUs: number };
 
 /** A board's messages to its parent. */
 export type OrderReport =

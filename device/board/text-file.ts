@@ -33,7 +33,7 @@ export function readTextFile(path: string, bytesMax = textFileBytesMax): string 
     if (fstatSync(descriptor).size > bytesMax) throw new FileTooLargeError(path, bytesMax);
     const buffer = Buffer.allocUnsafe(pieceBytes);
     const pieces: Buffer[] = [];
-    for (let total = 0; total <= bytesMax; ) {
+    for (let total = 0; total <= bytesMax;) {
       const length = readSync(descriptor, buffer);
       if (length === 0) return decodeText(Buffer.concat(pieces));
       pieces.push(Buffer.from(buffer.subarray(0, length)));

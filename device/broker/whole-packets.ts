@@ -36,7 +36,7 @@ export class WholePackets {
   take(bytes: Buffer): Buffer | null | PacketProblem {
     let wholeBytes = 0;
     this.count = 0;
-    for (let at = 0; at < bytes.length; ) {
+    for (let at = 0; at < bytes.length;) {
       if (this.#missing > 0) {
         const taken = Math.min(this.#missing, bytes.length - at);
         this.#missing -= taken;

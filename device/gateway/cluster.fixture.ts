@@ -77,7 +77,7 @@ export abstract class GatewayCluster<Board extends GatewayBoard, Client extends 
 
   /** Advances time in steps of 10 ms. After each, calls `onStep` with the sessions whose timeout has passed. */
   protected advance(ms: number, onStep: (silent: number[]) => void): void {
-    for (const endUs = this.nowUs + 1_000 * ms; this.nowUs < endUs; ) {
+    for (const endUs = this.nowUs + 1_000 * ms; this.nowUs < endUs;) {
       this.nowUs = Math.min(endUs, this.nowUs + 10_000);
       const silent: number[] = [];
       for (const [session, timeoutMs] of this.#upkeep?.timeouts() ?? []) {

@@ -52,7 +52,7 @@ export class GatewayDriver {
     const nowUs = this.#host.nowUs();
     for (const { gateway } of this.#gateways) if (nowUs >= gateway.nextWakeUs()) gateway.wake(nowUs);
     // A leader may answer at once, and the answer may have further effects in any gateway.
-    for (let hasRequests = true; hasRequests; ) {
+    for (let hasRequests = true; hasRequests;) {
       const requests = this.#drain();
       hasRequests = requests.length > 0;
       this.#host.forward(requests);

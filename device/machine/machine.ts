@@ -17,8 +17,7 @@ export type ApplyContext = {
 
 /** The result of a command or a query: a value, or a refusal by the machine's own rules. */
 export type MachineResult =
-  | { readonly ok: true; readonly value: Json }
-  | { readonly ok: false; readonly error: string };
+  { readonly ok: true; readonly value: Json } | { readonly ok: false; readonly error: string };
 
 /** One replicated state machine. */
 export interface Machine {

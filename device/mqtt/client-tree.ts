@@ -138,7 +138,7 @@ export class ClientTree implements TreeNodes {
   }
 
   async *watch(path: string, { after }: { readonly after?: number } = {}): AsyncGenerator<TreeChange, void> {
-    for (let seen = after ?? (await this.#driver.run(latestChange())); seen !== null; ) {
+    for (let seen = after ?? (await this.#driver.run(latestChange())); seen !== null;) {
       const next = await this.#driver.run(nextChanges(path, seen));
       if (next === null) return;
       if ("oldest" in next) throw new ChangesLostError(seen, next.oldest);
@@ -150,7 +150,7 @@ export class ClientTree implements TreeNodes {
   /** The paths of a node and of all below it, each parent before its children. */
   async #subtreeOf(top: string): Promise<string[]> {
     const paths = [top];
-    for (let listed = 0; listed < paths.length; ) {
+    for (let listed = 0; listed < paths.length;) {
       const parents = paths.slice(listed, listed + listsAtOnceMax);
       const lists = await Promise.all(parents.map((parent) => this.list(parent)));
       for (const [at, names] of lists.entries()) for (const name of names ?? []) paths.push(`${parents[at]}/${name}`);

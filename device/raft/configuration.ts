@@ -89,8 +89,7 @@ export type Target = {
 
 /** The configuration to append as the next step towards the target, or why the change is refused. */
 export type PlannedChange =
-  | { readonly ok: true; readonly configuration: Configuration }
-  | { readonly ok: false; readonly reason: string };
+  { readonly ok: true; readonly configuration: Configuration } | { readonly ok: false; readonly reason: string };
 
 /**
  * Plans a change from a configuration that is not joint. Adding or removing one voter takes a single step, since old

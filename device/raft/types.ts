@@ -224,14 +224,7 @@ export type PullMessage = Announcement | Fetch | FetchReply | FetchDiverged | Re
 
 /** All consensus messages between boards. */
 export type Message =
-  | VoteRequest
-  | VoteReply
-  | PushMessage
-  | PullMessage
-  | SnapshotPart
-  | TimeoutNow
-  | ReadIndexRequest
-  | ReadIndexReply;
+  VoteRequest | VoteReply | PushMessage | PullMessage | SnapshotPart | TimeoutNow | ReadIndexRequest | ReadIndexReply;
 
 /** The core's only source of randomness, injected and seeded per board. */
 export type Random = {

@@ -62,7 +62,7 @@ function leader(rules = upkeepRules) {
         mode: "linearizable",
       }),
     pass(ms: number): void {
-      for (const endUs = nowUs + ms * 1_000; nowUs < endUs; ) {
+      for (const endUs = nowUs + ms * 1_000; nowUs < endUs;) {
         nowUs += 50_000;
         upkeep.wake(nowUs);
       }

@@ -29,8 +29,7 @@ const bootStates = ["formatting", "formatted", "incomplete"] as const;
 
 /** The result of reading the boot record. */
 export type ReadBootRecord =
-  | { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState; readonly label: number }
-  | Unreadable;
+  { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState; readonly label: number } | Unreadable;
 
 /** The name of the boot record's file. */
 export const bootFile = "boot";

@@ -11,8 +11,7 @@ export type DiskError = { readonly kind: "full" | "missing" | "failed"; readonly
 
 /** The result of an operation. */
 export type DiskResult<Value> =
-  | { readonly ok: true; readonly value: Value }
-  | { readonly ok: false; readonly error: DiskError };
+  { readonly ok: true; readonly value: Value } | { readonly ok: false; readonly error: DiskError };
 
 /** The free space for data outside Raft's log. `scarce`: finish what has begun. `none`: the rest is for Raft. */
 export type DiskRoom = "ample" | "scarce" | "none";

@@ -14,8 +14,7 @@ export type Unsealed = { readonly kind: "valid"; readonly text: string; readonly
 
 /** Why a file cannot be read. `unknown`: it is intact as far as this version can check, so it must never be erased. */
 export type Unreadable =
-  | { readonly kind: "broken"; readonly reason: string }
-  | { readonly kind: "unknown"; readonly reason: string };
+  { readonly kind: "broken"; readonly reason: string } | { readonly kind: "unknown"; readonly reason: string };
 
 /** The label of a file whose format has not changed since format 1. */
 export const firstLabel = 1;

@@ -152,7 +152,7 @@ export class EventQueue {
       if (child >= size) break;
       let first = child;
       let firstTime = heapTimes[child] ?? 0;
-      const end = child + 4 < size ? child + 4 : size;
+      const end = Math.min(child + 4, size);
       for (child += 1; child < end; child += 1) {
         const childTime = heapTimes[child] ?? 0;
         if (childTime > firstTime) continue;

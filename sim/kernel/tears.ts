@@ -15,7 +15,7 @@ export function drawTear(random: Random): Tear {
 
 /** Splits the bytes from `start` to `end` at the boundaries of sectors. */
 export function* sectorRanges(start: number, end: number): Generator<readonly [start: number, end: number]> {
-  for (let from = start; from < end; ) {
+  for (let from = start; from < end;) {
     const to = Math.min(from - (from % sectorBytes) + sectorBytes, end);
     yield [from, to];
     from = to;

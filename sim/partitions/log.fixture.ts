@@ -124,7 +124,7 @@ export class LogBench {
   records(bytesMax?: number): readonly Stored[] {
     const stored: Stored[] = [];
     const text = (bytes: Uint8Array | null) => (bytes === null ? null : readAscii(bytes, 0, bytes.length));
-    for (let from = this.log.startOffset; from < this.log.endOffset; ) {
+    for (let from = this.log.startOffset; from < this.log.endOffset;) {
       const read = this.read(from, Infinity, bytesMax);
       if (read.kind !== "batches" || read.batches.length === 0) throw new Error(`At ${from}: ${JSON.stringify(read)}`);
       for (const bytes of read.batches) {

@@ -52,7 +52,7 @@ export async function fetchFlight(
   isConnected: () => boolean = () => false,
 ): Promise<readonly FlightRecord[]> {
   const records: FlightRecord[] = [];
-  for (let last = after, silences = 0; ; ) {
+  for (let last = after, silences = 0; ;) {
     const read = (fields: Fields) => ({
       records: fields.objects("records", recordsMax, 0).map(readRecord),
       last: fields.whole("last"),

@@ -126,7 +126,7 @@ export class Link {
   }
 
   #listen(end: End, socket: Socket): void {
-    socket.on("data", (bytes) => this.#onData(end, bytes));
+    socket.on("data", (bytes: Buffer) => this.#onData(end, bytes));
     socket.on("drain", () => this.#forward(this.#otherOf(end)));
     socket.on("end", () => {
       end.state = "ended";

@@ -176,7 +176,7 @@ export class Parser {
 
   #string(): string {
     let content = "";
-    for (this.at += 1; ; ) {
+    for (this.at += 1; ;) {
       content += this.#take(/[^"\\]*/y);
       if (this.#text[this.at] === '"') break;
       const escaped = this.#take(/\\(?:u[\da-fA-F]{4}|.)/sy).slice(1);

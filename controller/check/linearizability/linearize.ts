@@ -72,7 +72,7 @@ class Turns {
       const search = name === "breadth" ? breadthFirst(this.#plan, this.#budget) : this.#depthFirst(name);
       this.#runners.set(name, { search, credit: 0 });
     }
-    for (let windowLine = 0; this.#runners.size > 0; ) {
+    for (let windowLine = 0; this.#runners.size > 0;) {
       const lineBefore = this.reachedLine;
       const outcome = this.#round();
       if (outcome !== null) return outcome;

@@ -101,9 +101,9 @@ function minimal(
   hasBudget: () => boolean,
 ): readonly Operation[] {
   let believed = operations;
-  for (let size = Math.ceil(believed.length / 2); size >= 1 && hasBudget(); ) {
+  for (let size = Math.ceil(believed.length / 2); size >= 1 && hasBudget();) {
     let leftOut = false;
-    for (let start = 0; start < believed.length && hasBudget(); ) {
+    for (let start = 0; start < believed.length && hasBudget();) {
       const rest = [...believed.slice(0, start), ...believed.slice(start + size)];
       if (rest.length > 0 && isContradiction(rest)) {
         believed = rest;

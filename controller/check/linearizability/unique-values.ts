@@ -57,7 +57,7 @@ function writersOf({ steps, grows, avoids }: Plan): ReadonlyMap<State | null, St
 
 /** Appends all that follows from a state. Of two swaps from one state, the second is left out. */
 function continued(block: Step[], first: State | null, finders: ReadonlyMap<State | null, readonly Step[]>): Step[] {
-  for (let state = first; state !== null; ) {
+  for (let state = first; state !== null;) {
     const steps = finders.get(state) ?? [];
     for (const step of steps) if (step.role === "observer") block.push(step);
     const swap = steps.find(({ role }) => role === "changer");

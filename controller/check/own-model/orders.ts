@@ -119,7 +119,7 @@ export class Orders<State, Input, Output> {
 
   /** Extends `farthest` until no open call can follow it, as is the case after an exhaustive search. */
   extendFarthest(): void {
-    for (let before: Prefix<State, Input, Output> | null = null; before !== this.farthest; ) {
+    for (let before: Prefix<State, Input, Output> | null = null; before !== this.farthest;) {
       before = this.farthest;
       for (const call of before.open) this.withAnswered(before, call);
     }

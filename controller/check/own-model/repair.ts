@@ -26,7 +26,7 @@ export function* repair<State, Input, Output>(
   from: Prefix<State, Input, Output>,
 ): Generator<void, void, void> {
   const variations = new Variations(orders, from);
-  for (let allowance = 0; allowance <= allowanceMax; ) {
+  for (let allowance = 0; allowance <= allowanceMax;) {
     allowance = (yield* variations.improve(allowance)) ? 0 : allowance + 1;
   }
 }

@@ -108,11 +108,11 @@ export function* depthFirst<State, Input, Output>(
  * and so follows no prefix that a later one would cover. That makes it the best at showing that no order is left.
  */
 export function* breadthFirst<State, Input, Output>(orders: Orders<State, Input, Output>, budget: Budget): Search {
-  for (let level = [orders.empty]; level.length > 0; ) {
+  for (let level = [orders.empty]; level.length > 0;) {
     const [seen, seenNext] = [new Seen(budget, spendsSubset), new Seen(budget, spendsSubset)];
     const next: typeof level = [];
     let carried: typeof level = [];
-    for (let taken = 0; taken < level.length || carried.length > 0; ) {
+    for (let taken = 0; taken < level.length || carried.length > 0;) {
       // Each level is built in the order of `spentCount`.
       const [from, spentCount] = [taken, (carried[0] ?? level[taken])?.spentCount];
       while (taken < level.length && level[taken]?.spentCount === spentCount) taken += 1;

@@ -51,7 +51,7 @@ function placeEmpties(empties: readonly QueueCall[], elements: readonly Element[
 function coverOf({ start, end }: QueueCall, elements: readonly Element[]): readonly Element[] {
   const waiting = latestFirst(elements, entersBy);
   const chain: Element[] = [];
-  for (let at = start; at <= end; ) {
+  for (let at = start; at <= end;) {
     const entered = waiting.splice(waiting.findLastIndex((each) => entersBy(each) >= at) + 1);
     const longest = entered.reduce((best, each) => (staysUntil(each) >= staysUntil(best) ? each : best));
     chain.push(longest);

@@ -70,6 +70,7 @@ function checkEnd(
   const silent = silentNode(name, finals);
   if (silent !== null) return silent;
   const newest = accepted.reduce<number | bigint>(
+    // biome-ignore lint/complexity/useMathMinMax: Math.max rejects a bigint.
     (most, { token }) => (token > most ? token : most),
     Number.NEGATIVE_INFINITY,
   );

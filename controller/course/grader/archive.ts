@@ -93,7 +93,7 @@ const upperCodePage437 =
 
 /** Ignores the flag for UTF-8, which macOS does not set. Code page 437 is the format's default. */
 function nameOf({ rawEntryName: raw, extra }: AdmZip.IZipEntry): string {
-  for (let at = 0; at + 9 <= extra.length; ) {
+  for (let at = 0; at + 9 <= extra.length;) {
     // This field has an id, a length, a version, the checksum of the name that it replaces, and UTF-8.
     const end = at + 4 + extra.readUInt16LE(at + 2);
     if (extra.readUInt16LE(at) === unicodePathField && end > at + 9 && extra.readUInt32LE(at + 5) === crc32(raw))

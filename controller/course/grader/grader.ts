@@ -33,8 +33,7 @@ export type LabResult = (Result & { readonly isOfLongerSearch?: true }) | NotGra
 
 /** A line from the process: a step begins, or the lab is graded. */
 export type GraderMessage =
-  | { readonly step: keyof typeof secondsMax; readonly checksPassed: number }
-  | { readonly result: LabResult };
+  { readonly step: keyof typeof secondsMax; readonly checksPassed: number } | { readonly result: LabResult };
 
 /** The result of a lab. `checksPassed` counts those before the last step. */
 export type Judged = { readonly result: LabResult; readonly checksPassed: number };

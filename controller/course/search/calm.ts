@@ -22,7 +22,7 @@ export function endInCalm(run: FreeRun, turnsMax: number): Problem | null {
 
   /** Runs up to this number of turns since the calm began, and ends timers at `timeoutsMax` moments at most. */
   function runUpTo(turns: number, timeoutsMax: number, isLate: boolean): void {
-    for (let timeouts = 0; run.turns < turns && !run.isOver && !run.isSettled; ) {
+    for (let timeouts = 0; run.turns < turns && !run.isOver && !run.isSettled;) {
       const { nowUs } = world;
       const due = run.waiting.splice(0);
       if (due.length === 0 && timeouts++ === timeoutsMax) return;

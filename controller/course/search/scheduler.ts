@@ -100,7 +100,7 @@ class Scheduler {
   play(aim?: Aim): void {
     const { between, chance, pick } = this.#random;
     const [length, period] = [between(1, this.#setup.stepsMax + 1), pick(stepsPerChange)];
-    for (let misses = 0; this.#run.steps.length < length && misses < missesMax && !this.#run.isOver; ) {
+    for (let misses = 0; this.#run.steps.length < length && misses < missesMax && !this.#run.isOver;) {
       if (misses > 0 || chance(1, period)) this.#change();
       misses = this.#takeAny() ? 0 : misses + 1;
       aim?.(this.#run);

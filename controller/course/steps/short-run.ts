@@ -87,7 +87,7 @@ export class ShortRun {
   /** Runs the clocks of these nodes together. Messages among them arrive at once, and all others are lost. */
   pass(ms: number, among = this.ids): void {
     const boots = among.map((id) => [id, this.#bootOf(id)] as const);
-    for (let leftMs = ms; leftMs > 0; ) {
+    for (let leftMs = ms; leftMs > 0;) {
       const waitsMs = boots.map(([, { nowMs, wakeMs }]) => (wakeMs === null ? leftMs : wakeMs - nowMs));
       const stepMs = Math.min(leftMs, ...waitsMs);
       leftMs -= stepMs;

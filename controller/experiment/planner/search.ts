@@ -221,7 +221,7 @@ class Searcher {
 
   #undecidedOn(from: number, to: number): readonly number[] {
     const found: number[] = [];
-    for (let node = to; node !== from; ) {
+    for (let node = to; node !== from;) {
       const bundle = this.#arrivals[node] ?? -1;
       const ends = this.#search.wiring.bundles[bundle]?.ends;
       if (this.#states[bundle] === undecided) found.push(bundle);

@@ -165,7 +165,7 @@ function withTerms(names: readonly MarkName[], spans: readonly BoardSpan[], cell
     if (start + text.length < signs.length) signs.splice(start, text.length, ...text);
   }
   let painted = "";
-  for (let at = 0; at < names.length; ) {
+  for (let at = 0; at < names.length;) {
     let end = at + 1;
     while (end < names.length && names[end] === names[at]) end += 1;
     painted += paint(marks[names[at] ?? "down"].colour, signs.slice(at, end).join(""));

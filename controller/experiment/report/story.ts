@@ -94,7 +94,7 @@ const togetherUs = 100_000;
 
 function catchUpLines({ catchUps }: Chronicle): readonly StoryLine[] {
   const lines: StoryLine[] = [];
-  for (let at = 0; at < catchUps.length; ) {
+  for (let at = 0; at < catchUps.length;) {
     const first = catchUps[at];
     if (first === undefined) break;
     const together = catchUps.slice(at).filter(({ toUs }) => toUs - first.toUs < togetherUs);

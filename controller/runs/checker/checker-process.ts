@@ -66,5 +66,5 @@ function explain(error: unknown): CheckerMessage {
 }
 
 async function receive<Order>(): Promise<Order> {
-  return (await inbox.next()).value[0];
+  return (await inbox.next()).value?.[0];
 }

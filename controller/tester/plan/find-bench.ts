@@ -15,8 +15,7 @@ export type RealNodeBench = { readonly kind: RealKind; readonly file: TextFile; 
 
 /** A simulated bench without a file has a cable between every two nodes. `nodes`: those that are still to be placed on it. */
 export type NodeBench =
-  | RealNodeBench
-  | { readonly kind: "simulated"; readonly file: TextFile | null; readonly nodes: Nodes };
+  RealNodeBench | { readonly kind: "simulated"; readonly file: TextFile | null; readonly nodes: Nodes };
 
 /** The number of nodes or their names; `null` if the user gave neither. */
 type Nodes = number | readonly string[] | null;

@@ -43,7 +43,7 @@ export class Shrinker {
     // If all pass, only the faults shrink.
     for (const variant of [...cuts, whole]) if (yield* this.#attempt(variant)) break;
     yield* this.#keepShownRequests();
-    for (let before: Variant | null = null; before !== this.#variant; ) {
+    for (let before: Variant | null = null; before !== this.#variant;) {
       before = this.#variant;
       yield* this.#dropStretches("drawn");
       yield* this.#keepShownRequests();

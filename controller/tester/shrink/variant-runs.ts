@@ -120,7 +120,7 @@ async function shrink(failed: VariantRun, parts: ShrinkParts, recoveryMs?: numbe
   };
   let kept = { run: failed, logs: readLogs(tools.logFolder) };
   const follow = async (search: Shrinking, untilAttempts: number): Promise<void> => {
-    for (let next = search.next(); next.done !== true && attempts < untilAttempts && !watcher.isInterrupted(); ) {
+    for (let next = search.next(); next.done !== true && attempts < untilAttempts && !watcher.isInterrupted();) {
       const run = await attempt(next.value);
       next = search.next(run);
       if (run === shrinker.smallest && !hasSameSize(run, failed)) kept = { run, logs: readLogs(tools.logFolder) };

@@ -69,7 +69,7 @@ export function* shrink(failed: StageRun, { mayUseFewerNodes, mayContinue }: Shr
   }
   const words = () => wordsOf(smallest.stageCase.schedule);
   if (words().length > 0) yield* attempt({ schedule: scheduleOf([]) });
-  for (let before: StageRun | null = null; before !== smallest; ) {
+  for (let before: StageRun | null = null; before !== smallest;) {
     before = smallest;
     if (mayUseFewerNodes && smallest.stageCase.nodeCount > nodeCountMin) yield* attempt({ nodeCount: nodeCountMin });
     // Some steps can go only together, as a cut and its end.

@@ -88,7 +88,7 @@ async function* readAsLeader(log: Log, epochNow: () => number | null): AsyncGene
 
 /** An offset and a leader epoch identify a batch, so even a diverged replica supplies only the right ones. */
 async function* readRange(log: Log, range: EpochRange): AsyncGenerator<Step, void> {
-  for (let offset = range.fromOffset; offset < range.endOffset; ) {
+  for (let offset = range.fromOffset; offset < range.endOffset;) {
     const ownEnd = () => (epochAt(log, offset) === range.epoch ? log.endOfEpoch(range.epoch).endOffset : 0);
     const boundOffset = Math.min(range.endOffset, ownEnd());
     const step =

@@ -39,13 +39,13 @@ function zstdBytesMaxOf(compressed: Uint8Array): number {
   const frames = Buffer.from(compressed.buffer, compressed.byteOffset, compressed.length);
   const kinds = { repeated: 1, compressed: 2 };
   let bytes = 0;
-  for (let at = 0; at < frames.length; ) {
+  for (let at = 0; at < frames.length;) {
     if (frames.readUInt32LE(at) !== 0xfd2fb528) throw new RangeError("This is not a frame of zstd.");
     const flags = frames.readUInt8(at + 4);
     const isOneSegment = (flags & 0x20) !== 0;
     const sizeBytes = flags >> 6 === 0 ? Number(isOneSegment) : 1 << (flags >> 6);
     at += 5 + Number(!isOneSegment) + ((1 << (flags & 3)) >> 1) + sizeBytes;
-    for (let isLast = false; !isLast; ) {
+    for (let isLast = false; !isLast;) {
       const header = frames.readUIntLE(at, 3);
       const kind = (header >> 1) & 3;
       isLast = (header & 1) !== 0;

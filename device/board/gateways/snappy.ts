@@ -11,7 +11,7 @@ export function expandSnappy(compressed: Uint8Array, bytesMax: number): Uint8Arr
   const head = new ByteReader(compressed);
   const declaredBytes = head.unsignedVarint();
   const output = new LzOutput(declaredBytes > bytesMax ? 0 : declaredBytes);
-  for (let at = head.position; at < block.length; ) {
+  for (let at = head.position; at < block.length;) {
     const tag = block.readUInt8(at++);
     const kind = tag & 3;
     const size = tag >> 2;

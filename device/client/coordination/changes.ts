@@ -14,8 +14,7 @@ export type TreeChange = {
 
 /** Changes, complete up to `zxid`; or the cluster no longer has them all, but only those after `oldest`. */
 export type NextChanges =
-  | { readonly zxid: number; readonly changes: readonly TreeChange[] }
-  | { readonly oldest: number };
+  { readonly zxid: number; readonly changes: readonly TreeChange[] } | { readonly oldest: number };
 
 /** Returns the zxid of the latest change. */
 export function* latestChange(): Recipe<number> {
@@ -28,7 +27,7 @@ export function* latestChange(): Recipe<number> {
 
 /** Waits for changes after the zxid `after` of the node `path` or of any node below it. */
 export function* nextChanges(path: string, after: number): Recipe<NextChanges> {
-  for (let seen = after; ; ) {
+  for (let seen = after; ;) {
     const answer = yield treeQuery({ op: "changes", path, after: seen }, "lease");
     const { zxid, changes = [], oldest } = objectOr(answer.type === "ok" ? answer.result : null);
     if (typeof oldest === "number") return { oldest };

@@ -83,7 +83,7 @@ export class Session {
 
   /** Calls `onChange` with each new state, up to `expired`. */
   *observe(onChange: (state: SessionState) => void): Recipe<void> {
-    for (let known: SessionState = "safe"; known !== "expired"; ) {
+    for (let known: SessionState = "safe"; known !== "expired";) {
       const { state } = this;
       if (state !== known) onChange(state);
       known = state;

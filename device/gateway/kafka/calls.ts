@@ -32,7 +32,7 @@ export class Calls {
   /** Handles timeouts, and calls back for all calls that have ended. */
   deliver(nowUs: number): void {
     if (nowUs >= this.nextWakeUs()) this.client.tick(nowUs);
-    for (let hasFinished = true; hasFinished; ) {
+    for (let hasFinished = true; hasFinished;) {
       const { requests, finished } = this.client.drain();
       this.#requests.push(...requests);
       hasFinished = finished.length > 0;

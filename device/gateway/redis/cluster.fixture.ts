@@ -150,7 +150,7 @@ export class TestCluster extends GatewayCluster<TestBoard> {
 
   /** Gives the boards turns until they exchange nothing further. */
   settle(): void {
-    for (let isBusy = true; isBusy; ) isBusy = this.boards.map((board) => this.turn(board)).includes(true);
+    for (let isBusy = true; isBusy;) isBusy = this.boards.map((board) => this.turn(board)).includes(true);
   }
 
   #createBoard(name: string): TestBoard {

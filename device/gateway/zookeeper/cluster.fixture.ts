@@ -120,7 +120,7 @@ export class TestCluster {
 
   /** Advances time in steps short enough for all timers. */
   pass(us: number): void {
-    for (const endUs = this.nowUs + us; this.nowUs < endUs; ) {
+    for (const endUs = this.nowUs + us; this.nowUs < endUs;) {
       this.nowUs = Math.min(endUs, this.nowUs + 10_000);
       this.settle();
     }
@@ -135,7 +135,7 @@ export class TestCluster {
 
   /** Processes the effects of earlier inputs until none are left. */
   settle(): void {
-    for (let hasChanged = true; hasChanged; ) {
+    for (let hasChanged = true; hasChanged;) {
       hasChanged = false;
       for (const board of this.#boards.values()) {
         const { gateway } = board;
@@ -179,7 +179,7 @@ export class TestCluster {
   /** Applies all entries that a board lacks, and returns the outcome of the last. */
   #apply(board: FixtureBoard): Outcome {
     let outcome: Outcome = { kind: "ok", value: null };
-    for (; board.applied < this.log.length; ) {
+    for (; board.applied < this.log.length;) {
       const entry = this.log[board.applied] ?? "";
       board.applied += 1;
       const applied = board.host.apply(board.applied, entry);

@@ -71,9 +71,7 @@ export type OperationResult = { readonly error?: TreeError; readonly path?: stri
 
 /** The result of a step. A failed multi has no error of its own, only the results of its operations. */
 export type StepResult =
-  | OperationResult
-  | { readonly session: number }
-  | { readonly operations: readonly OperationResult[] };
+  OperationResult | { readonly session: number } | { readonly operations: readonly OperationResult[] };
 
 /** The result of a command. `zxid` is that of the first step; each further step has the next one. */
 export type TreeCommandResult = { readonly zxid: number; readonly results: readonly StepResult[] };

@@ -31,7 +31,7 @@ export function childOf(parent: string, name: string): string {
 
 /** The paths from a node's parent to the root. */
 export function* ancestorsOf(path: string): Generator<string> {
-  for (let at = path; at !== "/"; ) {
+  for (let at = path; at !== "/";) {
     at = parentOf(at);
     yield at;
   }

@@ -110,7 +110,7 @@ export type Batch = { readonly header: BatchHeader; readonly bytes: Uint8Array }
 
 /** Yields consecutive batches, up to the first that is incomplete or has no valid header. Verifies no checksums. */
 export function* batchesIn(bytes: Uint8Array): Generator<Batch, void> {
-  for (let at = 0; ; ) {
+  for (let at = 0; ;) {
     const header = readBatchHeader(bytes, at);
     if (header === null || at + header.sizeBytes > bytes.length) return;
     yield { header, bytes: bytes.subarray(at, at + header.sizeBytes) };

@@ -66,7 +66,7 @@ export function* summarize(
   const cursor = new RecordCursor(expanded, header);
   let maxTimestamp = -1;
   let hasAllKeys = true;
-  for (let pauseAt = 0; cursor.advance(); ) {
+  for (let pauseAt = 0; cursor.advance();) {
     maxTimestamp = Math.max(maxTimestamp, cursor.ownTimestamp);
     hasAllKeys &&= cursor.hasKey;
     if (cursor.position < pauseAt) continue;

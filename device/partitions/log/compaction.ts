@@ -77,8 +77,8 @@ export class Compactor {
       keptTombstones: false,
     };
     const boundOffset = this.#boundOffset(round);
-    for (let hasMore = true; hasMore; ) hasMore = yield* locks.closed.hold(this.#findKeys(pass, boundOffset));
-    for (let offset = 0; offset < pass.endOffset; ) {
+    for (let hasMore = true; hasMore;) hasMore = yield* locks.closed.hold(this.#findKeys(pass, boundOffset));
+    for (let offset = 0; offset < pass.endOffset;) {
       offset = yield* locks.closed.hold(this.#rewriteFrom(offset, pass, round.settings.segmentBytes));
     }
     this.cleanOffset = pass.endOffset;

@@ -331,7 +331,7 @@ export class ReplicaLog implements Log {
     // The previous search may have expanded a batch in this turn.
     if (this.#shared.locks.searches.waiting > 0) yield* walker.pause();
     const found: TimedOffset[] = [];
-    for (let from = 0; ; ) {
+    for (let from = 0; ;) {
       from = Math.max(from, this.startOffset);
       const segments = [...this.#stored.closed, this.#stored.open];
       const segment = segments.find(({ endOffset, newestMs }) => endOffset > from && newestMs >= timestampMs);

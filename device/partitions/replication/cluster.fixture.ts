@@ -199,7 +199,7 @@ export class Cluster {
   records(name: Name, partition = 0): StoredRecord[] {
     const log = this.#process(name).logs.log(nameOf(this.topic, partition));
     const records: StoredRecord[] = [];
-    for (let offset = log.startOffset; offset < log.endOffset; ) {
+    for (let offset = log.startOffset; offset < log.endOffset;) {
       const batches: Uint8Array[] = [];
       log.read(offset, log.endOffset, 1 << 20, (read) =>
         batches.push(...(read.kind === "batches" ? read.batches : [])),
@@ -271,7 +271,7 @@ export class Cluster {
   }
 
   run(ms: number): void {
-    for (const endUs = this.nowUs + ms * 1_000; this.nowUs < endUs; ) this.#step();
+    for (const endUs = this.nowUs + ms * 1_000; this.nowUs < endUs;) this.#step();
   }
 
   /** Runs until a condition holds, and returns the milliseconds that it took. Throws after ten seconds. */

@@ -55,7 +55,7 @@ function post(line) {
 function flush() {
   const bytes = Buffer.from(unsent);
   unsent = "";
-  for (let written = 0; written < bytes.length; ) {
+  for (let written = 0; written < bytes.length;) {
     const length = blocking(() => writeSync(output, bytes, written));
     if (length === 0) return;
     written += length;

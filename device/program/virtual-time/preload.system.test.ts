@@ -1,4 +1,4 @@
-import { spawn } from "node:child_process";
+import { execFileSync, spawn } from "node:child_process";
 import { mkdirSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -86,7 +86,9 @@ test("after a restart, the uptimes begin anew, and the machine's clocks go on", 
   expect(await resultOf(source, 1, 7_000)).toEqual([250, 0.25, 250, 7_250, 250]);
 });
 
-const hasSqlite = process.getBuiltinModule("node:sqlite") !== undefined;
+/** The programs may run on an older Node than this test. */
+const inProgram = (code: string) => execFileSync(process.execPath, ["--print", code], { encoding: "utf8" }).trim();
+const hasSqlite = inProgram('process.getBuiltinModule("node:sqlite") !== undefined') === "true";
 const database = `const db = new (await import("node:sqlite")).DatabaseSync(":memory:");
   const row = (sql) => Object.values(db.prepare(sql).get());`;
 
@@ -192,7 +194,7 @@ test("a later start cannot notice the cache of modules, and still finds the chan
   const start = () => resultOf(source, 1, 0, { ADRIFT_FILES: JSON.stringify(layout) });
   for (const folder of [installed, data]) install(folder, "part/index.js");
   const first = await start();
-  expect(readdirSync(moduleCache)).toContain(`paths-${process.version}.json`);
+  expect(readdirSync(moduleCache)).toContain(`paths-${inProgram("process.version")}.json`);
   expect(await start()).toEqual(first);
   install(data, "part.js");
   expect(await start()).toMatchObject({ parts: ["part/index.js", "part.js"] });

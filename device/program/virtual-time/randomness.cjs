@@ -51,7 +51,7 @@ function answer(args, draw) {
 /**
  * `offset` and `size` count the elements of `target`.
  *
- * @template {ArrayBuffer | ArrayBufferView} Target
+ * @template {ArrayBufferLike | ArrayBufferView} Target
  * @param {Target} target
  */
 function fill(target, offset = 0, size = Number.POSITIVE_INFINITY) {

@@ -46,10 +46,7 @@ export type SnapshotReply = Loose<core.SnapshotReply, "part" | "heldParts" | "of
 
 /** All consensus messages between boards. */
 export type Message =
-  | Exclude<core.Message, core.Append | core.SnapshotPart | core.SnapshotReply>
-  | Append
-  | SnapshotPart
-  | SnapshotReply;
+  Exclude<core.Message, core.Append | core.SnapshotPart | core.SnapshotReply> | Append | SnapshotPart | SnapshotReply;
 
 /** A message that the core returns. */
 export type SentMessage =
@@ -59,8 +56,7 @@ export type SentMessage =
 
 /** Events for logs, screens and checks. `snapshotRefused`: a whole snapshot is larger than `snapshotBytesMax`. */
 export type RaftEvent =
-  | core.RaftEvent
-  | { readonly type: "snapshotRefused"; readonly index: core.LogIndex; readonly sizeBytes: number };
+  core.RaftEvent | { readonly type: "snapshotRefused"; readonly index: core.LogIndex; readonly sizeBytes: number };
 
 /** State to write to disk. The snapshot has `data` only if the leader sent it whole. */
 export type Save = With<core.Save, { snapshot: WholeSnapshot | null }>;

@@ -30,7 +30,7 @@ export function recordsOf(files: Files): readonly StoredRecord[] {
   for (const [file, content] of files) {
     if (!/^(?:log|snapshot-parts)-/.test(file)) continue;
     const view = viewOf(content);
-    for (let offset = 0; offset < content.length; ) {
+    for (let offset = 0; offset < content.length;) {
       const bytes = content.subarray(offset, offset + headerBytes + view.getUint32(offset + 12));
       records.push({ file, offset, type: String.fromCharCode(...bytes.subarray(8, 12)), bytes });
       offset += bytes.length;

@@ -56,7 +56,7 @@ export const recipes = {
     yield* createFolder(context, "/taken");
     for (;;) {
       yield* ask({ type: "create", path: `${items}/item-`, data: context.nextData(), mode: "sequential" });
-      for (let isTaken = false; !isTaken; ) {
+      for (let isTaken = false; !isTaken;) {
         const [first] = yield* childrenOf(items, true);
         if (first === undefined) yield { kind: "event" };
         else isTaken = yield* take(context, `${items}/${first}`);

@@ -103,9 +103,4 @@ export type LogClientEvent = PartitionReachedEvent | AssignedEvent | ReadToEndEv
 
 /** Any event of the event log. */
 export type EventLogEvent =
-  | PartitionEvent
-  | ReplicaLogEvent
-  | GenerationEvent
-  | GroupOffsetEvent
-  | DeletedEvent
-  | LogClientEvent;
+  PartitionEvent | ReplicaLogEvent | GenerationEvent | GroupOffsetEvent | DeletedEvent | LogClientEvent;

@@ -11,13 +11,7 @@ import { openCutters } from "./cutters.ts";
 
 /** The step at which the controller stops. */
 export type Step =
-  | "opened"
-  | "entry written"
-  | "cut in progress"
-  | "cut"
-  | "heal in progress"
-  | "healed"
-  | "close in progress";
+  "opened" | "entry written" | "cut in progress" | "cut" | "heal in progress" | "healed" | "close in progress";
 
 export type ControllerSettings = {
   readonly board: string;

@@ -161,7 +161,7 @@ function requestsOver(session: Session, explain: (error: Error, change: string |
     },
     column: async (oid) => {
       const column = new Map<string, SnmpValue>();
-      for (let last = oid; ; ) {
+      for (let last = oid; ;) {
         const answer = await request<(Varbind | Varbind[])[]>(null, (done) =>
           session.getBulk([last], 0, rowsAtOnce, done),
         );

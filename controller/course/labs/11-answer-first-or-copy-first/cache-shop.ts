@@ -121,7 +121,7 @@ class Shop {
 
   /** Sends a request to a board until the cache's leader answers it. */
   call(board: string, request: Request): Reply {
-    for (const endUs = this.boards.world.nowUs + patienceUs; this.boards.world.nowUs < endUs; ) {
+    for (const endUs = this.boards.world.nowUs + patienceUs; this.boards.world.nowUs < endUs;) {
       const connection = this.#open(board);
       connection.ask([request], () => undefined);
       while (connection.isWaiting) this.boards.pass(roundUs);

@@ -22,8 +22,7 @@ export type Cell = { readonly acks: 0 | 1 | "all"; readonly minIsr: number };
 
 /** A call of the learner's fault. `subject` is a record's value or a board. */
 export type FaultStep =
-  | { readonly kind: "send" | "cut" | "destroy"; readonly subject: string }
-  | { readonly kind: "wait" | "heal" };
+  { readonly kind: "send" | "cut" | "destroy"; readonly subject: string } | { readonly kind: "wait" | "heal" };
 
 /** The calls of a learner's fault, their lines, and the stop if its code has failed after them. */
 export type Fault = {

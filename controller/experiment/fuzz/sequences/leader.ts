@@ -20,7 +20,7 @@ export function drawLeaderFaults(
   sequences = electionSequences,
 ): readonly ScheduledFault[] {
   const faults: ScheduledFault[] = [];
-  for (let beginUs = random.between(1_000_000, 2_000_000); beginUs < durationUs - election.timeoutUs; ) {
+  for (let beginUs = random.between(1_000_000, 2_000_000); beginUs < durationUs - election.timeoutUs;) {
     const sequence = random.pick(sequences)(random.fork(`story ${beginUs}`), election, beginUs);
     faults.push(...sequence);
     beginUs = Math.max(...sequence.map(endUsOf)) + random.between(300_000, 1_500_000);

@@ -102,7 +102,7 @@ class TreeWatcher {
 async function readTree(ask: Ask): Promise<ReadonlyMap<string, Json> | null> {
   const nodes = new Map<string, Json>();
   let count = 0;
-  for (let level = ["/"]; level.length > 0; ) {
+  for (let level = ["/"]; level.length > 0;) {
     const parents: string[] = [];
     for (const [path, node] of await readNodes(level, ask)) {
       const children = Number(objectOr(node)["children"]);

@@ -31,7 +31,8 @@ export function createLearner<State extends Json, Command>(
   /** By slot: chosen values that wait for an earlier slot. */
   const waiting = new Map<number, Command | null>();
 
-  function advance({ applied, state }: Snapshot<State>): void {
+  function advance(from: Snapshot<State>): void {
+    let { applied, state } = from;
     for (let next = waiting.get(applied + 1); next !== undefined; next = waiting.get(applied + 1)) {
       if (next !== null) state = machine.apply(state, next);
       applied += 1;

@@ -162,7 +162,7 @@ export class Connections {
   /** Appends as much output as the client takes. */
   #flush(connection: Connection, send: PortEffects["send"][number][], nowUs: number): void {
     const { id } = connection;
-    for (let sentBytes = 0; connection.hasOutput && !this.#settings.isCongested(id, sentBytes); ) {
+    for (let sentBytes = 0; connection.hasOutput && !this.#settings.isCongested(id, sentBytes);) {
       const bytes = connection.takeOutput();
       if (bytes.length > 0) send.push({ connection: id, bytes });
       sentBytes += bytes.length;

@@ -174,7 +174,7 @@ class Run {
     if ((yield* this.#await(client, fetching, () => fetching.response?.error)) !== errors.none) return;
     for (const { partition, offset } of answerOf(fetching).topics[0]?.partitions ?? [])
       positions.set(partition, offset);
-    for (let error = 0; error === errors.none || error === errors.notCoordinator; ) {
+    for (let error = 0; error === errors.none || error === errors.notCoordinator;) {
       for (const [partition, position] of positions) {
         const offset = position + this.#random.between(1, 5);
         positions.set(partition, offset);

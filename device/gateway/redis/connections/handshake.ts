@@ -33,7 +33,7 @@ function hello(connection: Connection, request: Request, { backend, settings }: 
   if (version === null) return error("ERR Protocol version is not an integer or out of range");
   if (version !== 2 && version !== 3) return error("NOPROTO unsupported protocol version");
   let { name } = connection;
-  for (let at = 2; at < request.length; ) {
+  for (let at = 2; at < request.length;) {
     const [option = "", first, second] = request.slice(at, at + 3);
     if (option.toLowerCase() === "auth" && second !== undefined) {
       if (first !== "default") return wrongPassword;

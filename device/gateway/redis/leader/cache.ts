@@ -266,7 +266,7 @@ export class Cache implements Backend {
       if (refusal !== null) this.#resign(refusal.startsWith(lockIsLost) ? null : refusal);
     }
     // The election submits its next call when one has finished.
-    for (let hasFinished = true; hasFinished; ) {
+    for (let hasFinished = true; hasFinished;) {
       const { requests, finished } = this.#links.queries.drain();
       this.#effects.requests.push(...requests);
       for (const call of finished) {

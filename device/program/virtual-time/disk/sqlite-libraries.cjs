@@ -10,7 +10,7 @@ const { intercept, withoutWarnings } = require("../intercept.cjs");
  */
 function findSqlite(onLibrary, onOtherAddOn) {
   const builtIn = /** @type {NodeSqlite | undefined} */ (
-    withoutWarnings(() => process.getBuiltinModule?.("node:sqlite"))
+    withoutWarnings(() => /** @type {unknown} */ (process.getBuiltinModule?.("node:sqlite")))
   );
   if (builtIn !== undefined) onLibrary(nodeSqlite(builtIn));
   intercept(process, "dlopen", (load, args) => {

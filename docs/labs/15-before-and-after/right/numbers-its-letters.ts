@@ -4,7 +4,7 @@ let time = 0;
 
 export function lamport(): Clock<number> {
   const advance = (sent = 0) => {
-    time = (sent > time ? sent : time) + 10;
+    time = Math.max(sent, time) + 10;
     return time;
   };
   return { tick: () => advance(), receive: advance };

@@ -17,7 +17,7 @@ type Hook = (
 type RegisterHooks = (hooks: { resolve: Hook; load: Hook }) => { deregister(): void };
 
 /** From Node 22.15. Its hooks run in the program's thread, for both `import` and `require`. */
-const registerHooks: RegisterHooks | undefined = Reflect.get(Module, "registerHooks");
+const registerHooks: RegisterHooks | undefined = Reflect.get(Module as object, "registerHooks");
 
 /**
  * Installs a project's hooks for the rest of this process, unless it needs none.
