@@ -201,6 +201,19 @@ describe("the disk has a fault", () => {
     expect(disk.durableContent().get("log-1")).toEqual(filled(10));
   });
 
+  test("given a process that has flushed only a snapshot, then no flush of the log is lost, because it wrote no mark", () => {
+    const { disk, settle } = simulated("snapshot");
+    for (const file of ["log-1", "snapshot-1"]) {
+      const process = disk.mount();
+      process.append(file, filled(10));
+      process.flush(file, () => {});
+      settle();
+      disk.crashProcess();
+    }
+    disk.loseFlush(true);
+    expect(disk.durableContent().get("log-1")).toEqual(filled(10));
+  });
+
   test("given flipped bits, then they are in bytes that were durable before the last flush, at most one in a file", () => {
     const touched = new Set<number>();
     for (let seed = 0; seed < 50; seed += 1) {

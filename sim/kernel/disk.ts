@@ -61,7 +61,8 @@ export class SimDisk {
   #isInSpell = false;
   #corruptsNextRead = false;
   #flushes = 0;
-  #flushesAtMount = 0;
+  /** Whether the latest process has flushed its log. Only then has it written marks. */
+  #hasFlushedLog = false;
 
   constructor(options: SimDiskOptions) {
     this.#schedule = options.schedule;
@@ -73,7 +74,7 @@ export class SimDisk {
   mount(): SegmentDisk {
     const epoch = this.#epoch;
     const timing = this.#timing;
-    this.#flushesAtMount = this.#flushes;
+    this.#hasFlushedLog = false;
     for (const file of this.#files.values()) file.overflowed = false;
     if (this.hasErrors && this.#random.chance(1, 3)) this.#isInSpell = true;
     return {
@@ -121,14 +122,14 @@ export class SimDisk {
 
   /**
    * Overwrites the last 512 bytes of the log with zeros, although their flush succeeded. Call it after the process
-   * ended. No effect if that process flushed nothing, or if the disk was too full for the marks that show the loss.
+   * ended. No effect if that process did not flush its log, or if the disk was too full for the marks that show the loss.
    */
   loseFlush(leavesMarks: boolean): void {
     const marks = this.#files.get("marks");
-    if (this.#flushes === this.#flushesAtMount || (leavesMarks && marks?.overflowed)) return;
+    if (!this.#hasFlushedLog || (leavesMarks && marks?.overflowed)) return;
     if (leavesMarks) marks?.flushed(marks.length);
     else this.#files.delete("marks");
-    const newest = [...this.#files.keys()].sort().findLast((name) => name.startsWith("log-"));
+    const newest = [...this.#files.keys()].sort().findLast(isSegment);
     if (newest !== undefined) this.#files.get(newest)?.loseTail();
   }
 
@@ -258,6 +259,7 @@ export class SimDisk {
       } else {
         file.flushed(length);
         this.#flushes += 1;
+        this.#hasFlushedLog ||= isSegment(name);
         done(success(null));
       }
     });
@@ -353,4 +355,8 @@ function failed(file: string): DiskResult<never> {
 function full(file: string): DiskResult<never> {
   const message = `The simulated disk is full: ${file} could not be written. Make room, or heal the fault.`;
   return { ok: false, error: { kind: "full", message } };
+}
+
+function isSegment(name: string): boolean {
+  return name.startsWith("log-");
 }
