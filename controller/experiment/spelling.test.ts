@@ -124,6 +124,7 @@ describe("what has no single meaning is refused with its cause", () => {
 
   test.each([
     ["nesting", "[".repeat(5_000), /nested too deeply/],
+    ["nesting that fits on the stack", "[".repeat(200), /nested too deeply/],
     ["aliases", `a: &a 1\nb: [${"*a,".repeat(1_001)}]`, /more than 1000 aliases/],
     ["repetition", `a: &a []\nb: &b [${"*a,".repeat(300)}]\nc: [${"*b,".repeat(300)}]`, /more than 50000 values/],
     [

@@ -16,6 +16,9 @@ export type Position = { readonly line: number; readonly column: number };
 /** What is wrong at a place. */
 export type Mistake = Position & { readonly message: string };
 
+const manyBrackets = /[[{]{100}/;
+const isExhaustion = ({ code }: YAMLError): boolean => code === "RESOURCE_EXHAUSTION";
+
 /** Far more than a file written by hand. */
 const charactersMax = 262_144;
 /** The library searches the whole document for each alias. */
@@ -98,9 +101,10 @@ export class YamlDocument {
   #addSyntaxErrors(errors: readonly YAMLError[]): void {
     if (errors.length === 0) return;
     // These two cause other errors, also in the lines around them.
-    const tooDeep = errors.find(({ code }) => code === "RESOURCE_EXHAUSTION");
+    // Whether brackets exhaust the parser's stack depends on how far its code has been optimized.
+    const tooDeep = this.#text.match(manyBrackets)?.index ?? errors.find(isExhaustion)?.pos[0];
     const tab = this.#text.search(/^ *\t[ \t]*[^\s#]/m);
-    if (tooDeep !== undefined) this.#add(tooDeep.pos[0], "Lists or mappings are nested too deeply here.");
+    if (tooDeep !== undefined) this.#add(tooDeep, "Lists or mappings are nested too deeply here.");
     else if (tab >= 0) this.#add(tab, "This line is indented with a tab, which YAML does not allow. Use spaces.");
     else for (const error of errors) this.#addSyntaxError(error);
   }
