@@ -69,11 +69,8 @@ function checkEnd(
   const finals = lastFinalCalls(calls);
   const silent = silentNode(name, finals);
   if (silent !== null) return silent;
-  const newest = accepted.reduce<number | bigint>(
-    // biome-ignore lint/complexity/useMathMinMax: Math.max rejects a bigint.
-    (most, { token }) => (token > most ? token : most),
-    Number.NEGATIVE_INFINITY,
-  );
+  let newest: number | bigint = Number.NEGATIVE_INFINITY;
+  for (const { token } of accepted) if (token > newest) newest = token;
   const possible = new Set(writes.filter(({ token }) => token >= newest).map(({ value }) => keyOf(value)));
   const wrong = reads.find(({ call, value }) => finals.get(call.node) === call && !possible.has(keyOf(value)));
   if (wrong === undefined || accepted.length === 0) {
