@@ -125,6 +125,7 @@ describe("what has no single meaning is refused with its cause", () => {
   test.each([
     ["nesting", "[".repeat(5_000), /nested too deeply/],
     ["nesting that fits on the stack", "[".repeat(200), /nested too deeply/],
+    ["nesting with keys and spaces", "{ a: [ ".repeat(100), /nested too deeply/],
     ["aliases", `a: &a 1\nb: [${"*a,".repeat(1_001)}]`, /more than 1000 aliases/],
     ["repetition", `a: &a []\nb: &b [${"*a,".repeat(300)}]\nc: [${"*b,".repeat(300)}]`, /more than 50000 values/],
     [
@@ -136,6 +137,13 @@ describe("what has no single meaning is refused with its cause", () => {
   ])("past the limit, by %s", (_, text, message) => {
     expect(() => parse(text)).toThrow(message);
   });
+
+  test.each([`# ${"[".repeat(200)}`, `name: "${"[".repeat(200)}"`])(
+    "brackets in a comment or a string do not hide another mistake (%#)",
+    (line) => {
+      expect(() => parse(`${line}\nfaults:\n\t- crash`)).toThrow(/indented with a tab/);
+    },
+  );
 
   test("of a file with hundreds of mistakes, the first 50 are reported", () => {
     const keys = Array.from({ length: 200 }, (_, number) => `k${number}: 1\n`).join("");

@@ -3,6 +3,7 @@
 import type { Document, Node, Pair, YAMLError } from "yaml";
 import { isAlias, isCollection, isMap, isNode, isPair, isScalar, isSeq, LineCounter, parseDocument, visit } from "yaml";
 import { messageOf } from "../errors.ts";
+import { findDeepBrackets } from "./deep-brackets.ts";
 import { plainPunctuation } from "./punctuation.ts";
 import { thousandsDoubt } from "./thousands.ts";
 import { characterAdvice, colonAdvice, findWord } from "./words.ts";
@@ -15,9 +16,6 @@ export type Position = { readonly line: number; readonly column: number };
 
 /** What is wrong at a place. */
 export type Mistake = Position & { readonly message: string };
-
-const manyBrackets = /[[{]{100}/;
-const isExhaustion = ({ code }: YAMLError): boolean => code === "RESOURCE_EXHAUSTION";
 
 /** Far more than a file written by hand. */
 const charactersMax = 262_144;
@@ -101,8 +99,7 @@ export class YamlDocument {
   #addSyntaxErrors(errors: readonly YAMLError[]): void {
     if (errors.length === 0) return;
     // These two cause other errors, also in the lines around them.
-    // Whether brackets exhaust the parser's stack depends on how far its code has been optimized.
-    const tooDeep = this.#text.match(manyBrackets)?.index ?? errors.find(isExhaustion)?.pos[0];
+    const tooDeep = findDeepBrackets(this.#text) ?? errors.find(({ code }) => code === "RESOURCE_EXHAUSTION")?.pos[0];
     const tab = this.#text.search(/^ *\t[ \t]*[^\s#]/m);
     if (tooDeep !== undefined) this.#add(tooDeep, "Lists or mappings are nested too deeply here.");
     else if (tab >= 0) this.#add(tab, "This line is indented with a tab, which YAML does not allow. Use spaces.");
