@@ -4,6 +4,7 @@ import type { BrokerOutage } from "../base/bench.ts";
 import { concludeFromEvents } from "../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { caveats } from "../experiment/report/caveats.ts";
+import { brokerLostSince } from "./broker-outages.ts";
 import { runInRealTime } from "./run.ts";
 import { createStandIn } from "./stand-in-bench.fixture.ts";
 
@@ -61,5 +62,27 @@ describe("a rack whose broker stops answering", () => {
     const concluded = await runWithOutage(200_000, 200_000);
     expect(concluded.judgement.verdict).toBe("valid");
     expect(caveats(concluded)).toContainEqual(expect.stringContaining("The broker broker did not answer"));
+  });
+});
+
+describe("an outage at the end of a run on a machine that stalled", () => {
+  const zeroUs = 100_000_000;
+
+  function detailOf(stallUs: number, toUs: number | null) {
+    const rack = { bench, brokerOutages: () => [{ broker: "broker", fromUs: zeroUs + 5_000_000, toUs }] };
+    const stall = { fromUs: stallUs, toUs: stallUs + 600_000, lostUs: 600_000 };
+    return brokerLostSince(rack, zeroUs, zeroUs + 6_000_000, [stall])?.detail;
+  }
+
+  it("given a stall during an outage that has ended, then the failure blames this machine", () => {
+    expect(detailOf(6_500_000, zeroUs + 7_600_000)).toMatch(/while this machine stalled.*Repeat the run/);
+  });
+
+  it("given a stall long before the outage, then the failure blames the broker", () => {
+    expect(detailOf(500_000, zeroUs + 7_600_000)).toMatch(/stopped answering.*doctor/);
+  });
+
+  it("given a broker that is still silent, then the failure blames the broker", () => {
+    expect(detailOf(6_500_000, null)).toMatch(/stopped answering.*doctor/);
   });
 });

@@ -2,7 +2,8 @@
 
 import { benchCommand } from "../base/advice.ts";
 import type { BrokerOutage, ExperimentBench } from "../base/bench.ts";
-import type { HardwareFailure, OutageEvent } from "../experiment/run-result.ts";
+import { MachineStalls } from "../experiment/analysis/machine-stalls.ts";
+import type { HardwareFailure, MachineStall, OutageEvent } from "../experiment/run-result.ts";
 
 type Outages = Pick<ExperimentBench, "bench" | "brokerOutages">;
 
@@ -18,10 +19,25 @@ export function allBrokersLost(rack: Outages, zeroUs: number, nowUs: number): Ha
   return first !== undefined && lost.length === rack.bench.brokers.length ? failureOf(first, rack, zeroUs) : null;
 }
 
-/** The failure of a broker that is silent now, or was after `sinceUs`; otherwise `null`. Times are the controller's. */
-export function brokerLostSince(rack: Outages, zeroUs: number, sinceUs: number): HardwareFailure | null {
+/**
+ * The failure of a broker that is silent now, or was after `sinceUs`; otherwise `null`. Times are the controller's.
+ *
+ * @param stalls of this machine, in the time of the run. A stall can end the connection to a healthy broker, by an overdue ping.
+ */
+export function brokerLostSince(
+  rack: Outages,
+  zeroUs: number,
+  sinceUs: number,
+  stalls: readonly MachineStall[],
+): HardwareFailure | null {
   const outage = rack.brokerOutages?.().find(({ toUs }) => toUs === null || toUs > sinceUs);
-  return outage === undefined ? null : failureOf(outage, rack, zeroUs);
+  if (outage === undefined) return null;
+  const { broker, fromUs, toUs } = outage;
+  const failure = failureOf(outage, rack, zeroUs);
+  const machine = new MachineStalls({ stalls, beganAtUs: 0 });
+  if (toUs === null || !machine.disturb(fromUs - zeroUs, toUs - zeroUs)) return failure;
+  const detail = `The connection to the broker ${broker} was lost while this machine stalled or was overloaded. Repeat the run when it is idle.`;
+  return { ...failure, detail };
 }
 
 /** The outages during a run, as its events. */

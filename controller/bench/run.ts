@@ -20,7 +20,7 @@ import type { Experiment, FaultKind } from "../experiment/model.ts";
 import { faultActions } from "../experiment/planner/fault-actions.ts";
 import { replicationOf } from "../experiment/replication.ts";
 import { Roles } from "../experiment/roles.ts";
-import type { HardwareFailure, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
+import type { HardwareFailure, MachineStall, RealRun, RunEvent, StepEvent } from "../experiment/run-result.ts";
 import type { Step } from "../experiment/schedule.ts";
 import { Poller } from "../experiment/services/poller.ts";
 import { serviceOf } from "../experiment/services/service.ts";
@@ -93,6 +93,8 @@ class RealTimeRun {
   #journal: Journal | null = null;
   #statusesAtStart: BoardStatuses = new Map();
   #lateUsMax = 0;
+  /** The stalls of this machine. The list grows during the run. */
+  #stalls: readonly MachineStall[] = [];
   /** For how long the schedule was paused for a person, the hardware or a stall. */
   #pausedUs = 0;
   #zeroUs = 0;
@@ -136,7 +138,7 @@ class RealTimeRun {
     this.#zeroUs = time.nowUs();
     this.#zeroWallUs = time.wallUs();
     this.#journal = this.#settings.openJournal?.() ?? null;
-    const stalls = this.#settings.watchStalls?.(() => this.#nowUs) ?? [];
+    this.#stalls = this.#settings.watchStalls?.(() => this.#nowUs) ?? [];
     this.#bench.watchLinks?.((cable, up, byPanel) => this.#recordLink(cable, up, byPanel));
     this.#service?.watch({
       poller: this.#poller,
@@ -157,7 +159,7 @@ class RealTimeRun {
     const liveness = isRunning ? await this.#checkRecovery() : null;
     for (const client of this.#clients.all) client.stopWork();
     await this.#awaitClientRecords();
-    return this.#conclude({ liveness, stalls, interrupted: !isRunning || isInterrupted() });
+    return this.#conclude({ liveness, stalls: this.#stalls, interrupted: !isRunning || isInterrupted() });
   }
 
   close(): Promise<unknown> {
@@ -371,7 +373,7 @@ class RealTimeRun {
     const fromUs = time.nowUs();
     const isInterrupted = () => this.#mustEnd();
     const liveness = await checkRecovery({ bench: this.#bench, clients: this.#clients.all, time, isInterrupted });
-    const lost = liveness === null ? null : brokerLostSince(this.#bench, this.#zeroUs, fromUs);
+    const lost = liveness === null ? null : brokerLostSince(this.#bench, this.#zeroUs, fromUs, this.#stalls);
     if (lost !== null) this.#fail(lost);
     return lost === null ? liveness : null;
   }
@@ -400,7 +402,7 @@ class RealTimeRun {
       this.#fail({ device: loss.board, detail: loss.detail, commandedUs: durationUs }, undefined, durationUs);
     const flight = await this.#flight(durationUs);
     // Without a broker, records may be missing.
-    const lost = brokerLostSince(this.#bench, this.#zeroUs, this.#zeroUs + durationUs);
+    const lost = brokerLostSince(this.#bench, this.#zeroUs, this.#zeroUs + durationUs, this.#stalls);
     if (lost !== null) this.#fail(lost, undefined, durationUs);
     const run = {
       seed,
