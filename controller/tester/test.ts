@@ -10,6 +10,7 @@ import { removePath } from "../base/file-system.ts";
 import { runAllStages, type StagesWatcher } from "./all-stages.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
 import { type Peers, runWithPeers } from "./peer-addresses.ts";
+import { drawnKinds } from "./plan/faults/nemesis.ts";
 import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
 import type { StageName } from "./plan/stage-names.ts";
 import type { ProgramCommand } from "./programs/command.ts";
@@ -271,6 +272,8 @@ async function runSeeds(
   const timed = { ...plan.settings, isRealTime: realTime !== null };
   const baseline = await measureBaseline(timed, (calm) => runAside(calm, parts));
   const reached = new Set<string>();
+  const hasRandomFaults = drawnKinds(timed).length > 0 && timed.swarm === undefined;
+  const forgoesSeries = realTime === null && demands.workload.isUserDefined === true && hasRandomFaults;
   for (let number = 1; ; number += 1) {
     watcher.onRun(number, runs);
     const seed = firstSeed + number - 1;
@@ -289,6 +292,7 @@ async function runSeeds(
       realTime,
       costs: measureRun(run.result, demands.workload),
       ...(plan.series !== undefined && { isOnlyRun: true }),
+      ...(forgoesSeries && { forgoesSeries }),
     });
     if (number === runs || run.judged.verdict !== "valid" || isErratic(run)) return measured();
     watcher.onPassed?.(measured());

@@ -105,6 +105,20 @@ test("a program that needs real time in a later run gets a single run there, whi
   expect(document.caveats.join()).toContain("More runs find more");
 });
 
+test.each([
+  ["--nemesis crash --time-limit 4 --nemesis-interval 0.5", true],
+  ["--nemesis pause --time-limit 4 --nemesis-interval 0.5", false],
+  ["--nemesis crash", false],
+])("a valid test with %s warns that restarts can hide damage: %s", async (options, warns) => {
+  const { result } = await project({
+    "model.mjs": model.replace("initial: false", "initial: true"),
+    "server.mjs": server("keys.add(request.url)"),
+  });
+  const { document } = await result(options);
+  expect(document).toMatchObject({ verdict: "valid", time: "virtual" });
+  expect(document.caveats.join().includes("without --time-limit and --runs")).toBe(warns);
+});
+
 test("Ctrl-C ends a series without a verdict, and a log gets lines of progress", async () => {
   const { start, testLine } = await project({ "server.mjs": server() });
   const child = start(testLine("--nemesis pause --rate 200 --nemesis-interval 3600"));

@@ -39,6 +39,8 @@ export type ReportedRun = {
   readonly series?: ReportedSeries;
   /** Set if the test would have been a series in virtual time. */
   readonly isOnlyRun?: true;
+  /** Set if only `--runs` or `--time-limit` has kept a test with random faults from being a series. */
+  readonly forgoesSeries?: true;
   /** Of a test of all stages: those up to the first that did not hold. */
   readonly stages?: readonly StageOutcome[];
 };
@@ -120,10 +122,11 @@ export function caveatsOf({
   difference,
   repeats,
   isOnlyRun,
+  forgoesSeries,
   series,
 }: Pick<
   ReportedRun,
-  "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun" | "series"
+  "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun" | "forgoesSeries" | "series"
 >): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
@@ -158,6 +161,7 @@ export function caveatsOf({
       "This was a single run, whose later faults can hide the damage of earlier ones. More runs find more: try --runs 10 --time-limit 10.",
     );
   }
+  if (forgoesSeries && verdict === "valid") caveats.push(...repairingRestarts(result));
   const stalls = new MachineStalls(result);
   if (stalls.lostUs > 0 || result.lagUs > lagUsMax) {
     const late = `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late.`;
@@ -195,6 +199,15 @@ function weakFaults(result: RecordedRun): readonly string[] {
     ...(messagesFalsified === 0
       ? ["No liar sent a message with a client's number, so this run shows nothing about liars."]
       : []),
+  ];
+}
+
+/** A caveat if a restart may have repaired the damage of an earlier fault before the final reads looked for it. */
+function repairingRestarts({ faults }: RecordedRun): readonly string[] {
+  if (!faults.slice(1).some(({ kind }) => kind === "crash" || kind === "power-cut")) return [];
+  return [
+    "In a long run, a restart can repair the damage of an earlier fault before a read finds it. " +
+      "Also test without --time-limit and --runs: many short runs look for such damage.",
   ];
 }
 
