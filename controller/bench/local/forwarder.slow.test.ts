@@ -224,6 +224,36 @@ describe("a cut path", () => {
   );
 });
 
+describe("a handshake that has met a cut, on a route whose clients repeat their SYN", () => {
+  async function writeDuringCut(synEveryMs: number): Promise<TestSocket> {
+    await forwarder.close();
+    forwarder = await Forwarder.along({ upstream: () => ({ host: "127.0.0.1", port: broker.port }), synEveryMs }, 0);
+    forwarder.setDirections(cut);
+    const client = await connectThrough();
+    client.socket.write("request");
+    await settle();
+    return client;
+  }
+
+  test("completes with the next SYN after the heal", async () => {
+    await writeDuringCut(20);
+    forwarder.setDirections(whole);
+    await until(() => broker.sockets[0]?.text() === "request");
+  });
+
+  test("given a client that gives up between the heal and that SYN, then its request is lost", async () => {
+    const clock = vi.spyOn(performance, "now").mockReturnValue(0);
+    onTestFinished(() => clock.mockRestore());
+    const client = await writeDuringCut(3_600_000);
+    forwarder.setDirections(whole);
+    await settle();
+    clock.mockReturnValue(800);
+    client.socket.end();
+    await until(() => forwarder.connections === 0);
+    expect(broker.sockets).toEqual([]);
+  });
+});
+
 describe("a path that is cut in one direction", () => {
   test("forwards the other direction", async () => {
     const { client, server } = await pair();

@@ -34,6 +34,8 @@ export type Route = {
   /** By how many ms these bytes are late, and all behind them; or whether a reset of both ends takes their place. */
   fateOf?(from: EndName, bytes: Buffer): number | "reset";
   onConnection?(): void;
+  /** How often a client repeats its SYN. A handshake that met a cut completes only then. Without this, it completes at the heal. */
+  readonly synEveryMs?: number;
 };
 
 /** The limit of data that is held here. Only a socket that is read reports a reset. */
@@ -64,6 +66,8 @@ export class Link {
   readonly #acceptedMs = performance.now();
   /** `null` until the far end is connected. */
   #upstream: Upstream | null = null;
+  /** Runs until the client's next SYN, while the far end is not connected. */
+  #synTimer: NodeJS.Timeout | undefined;
 
   /**
    * @param near the client's connection
@@ -82,7 +86,7 @@ export class Link {
   setDirections({ toServer, toClient }: Directions): void {
     this.#near.isOpen = toServer;
     this.#far.isOpen = toClient;
-    this.#connectIfOpen();
+    this.#connectAtNextSyn();
     this.#forward(this.#near);
     this.#forward(this.#far);
   }
@@ -97,6 +101,7 @@ export class Link {
 
   /** Resets both connections. */
   destroy(): void {
+    clearTimeout(this.#synTimer);
     for (const end of [this.#near, this.#far]) {
       clearTimeout(end.timer);
       this.#reset(end);
@@ -107,6 +112,16 @@ export class Link {
   #reset({ socket }: End): void {
     if (socket === this.#far.socket && this.#upstream?.path !== undefined) socket?.destroy();
     else if (socket !== null) resetSocket(socket);
+  }
+
+  #connectAtNextSyn(): void {
+    const { synEveryMs } = this.#route;
+    clearTimeout(this.#synTimer);
+    if (synEveryMs === undefined) this.#connectIfOpen();
+    else if (this.#far.socket === null) {
+      const waitMs = synEveryMs - ((performance.now() - this.#acceptedMs) % synEveryMs);
+      this.#synTimer = setTimeout(() => this.#connectIfOpen(), waitMs).unref();
+    }
   }
 
   /** Connects to the server if both directions are open, as a TCP handshake needs. */

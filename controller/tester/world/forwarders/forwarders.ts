@@ -29,6 +29,8 @@ export type Path = {
 const calm: Conditions = { backingLinks: new BackingLinks(), noise: null, reaches: () => true };
 /** Linux's shortest time until it retransmits a lost segment. */
 const retransmissionMs = 200;
+/** Linux's shortest time until it repeats a SYN. A client with a shorter timeout gives up, even if the cut has ended meanwhile. */
+const synEveryMs = 1_000;
 const million = 1_000_000;
 
 /** Opens forwarders, and keeps them in step with the faults. */
@@ -76,7 +78,7 @@ export class Forwarders {
       if (path.failsOver === true && this.#conditions.backingLinks.isFailingOver) this.#hasFailoverHit = true;
     };
     const fateOf = (from: EndName) => this.#fateOfBytes(path, from);
-    const forwarder = await Forwarder.along({ upstream: path.upstream, fateOf, onConnection }, port);
+    const forwarder = await Forwarder.along({ upstream: path.upstream, fateOf, onConnection, synEveryMs }, port);
     this.#paths.set(forwarder, path);
     return forwarder;
   }
