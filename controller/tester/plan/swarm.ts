@@ -9,7 +9,7 @@
 import { createRandom, shuffled } from "../../../device/random.ts";
 import { whyImpossible } from "../../experiment/fault-kinds.ts";
 import { hasBackingLinks } from "../../experiment/programs/backing.ts";
-import type { NodeFaultKind } from "./faults/kinds.ts";
+import { type NodeFaultKind, restartingKinds } from "./faults/kinds.ts";
 import { drawnKinds } from "./faults/nemesis.ts";
 import type { RunSettings, TestSettings } from "./settings.ts";
 
@@ -95,8 +95,6 @@ const profiles: readonly Profile[] = [
 
 /** If few kinds are possible, their profiles repeat, until the series has had this many nodes. */
 const repeats = { nodesMin: 18, runsMin: 6 } as const;
-/** Each costs the start of a process, and repairs what other faults have broken. */
-const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
 /** Nodes that warm up for longer than this get slower runs. */
 const usualWarmUpSeconds = 1.5;
 /** With a fixed rate, a run is as long as keeps its requests within these multiples of its tempo's. A slow tempo needs its time. */

@@ -6,6 +6,7 @@ import { countOutcomes } from "../../check/history/operations.ts";
 import { wordedFor } from "../../check/raft/wording.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { restartingKinds } from "../plan/faults/kinds.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { Draw } from "../plan/swarm.ts";
 import type { MessageCounts, RecordedRun } from "../run/result.ts";
@@ -204,7 +205,7 @@ function weakFaults(result: RecordedRun): readonly string[] {
 
 /** A caveat if a restart may have repaired the damage of an earlier fault before the final reads looked for it. */
 function repairingRestarts({ faults }: RecordedRun): readonly string[] {
-  if (!faults.slice(1).some(({ kind }) => kind === "crash" || kind === "power-cut")) return [];
+  if (!faults.slice(1).some(({ kind }) => restartingKinds.some((each) => each === kind))) return [];
   return [
     "In a long run, a restart can repair the damage of an earlier fault before a read finds it. " +
       "Also test without --time-limit and --runs: many short runs look for such damage.",

@@ -1,7 +1,7 @@
 /** Draws scenes of up to three faults, and crash loops. Each choice of a kind, a shape or a moment takes the one with the fewest turns. */
 
 import { type Random, shuffled } from "../../../../device/random.ts";
-import type { NodeFaultKind } from "./kinds.ts";
+import { type NodeFaultKind, restartingKinds } from "./kinds.ts";
 import { type FaultGroup, type Group, type Moment, type Shape, shapesOf } from "./scenes.ts";
 
 /** How often each choice has led to a fault that began. The runs of one command share it. */
@@ -40,7 +40,6 @@ const weights = {
 
 /** Kinds whose effect depends much on their nodes and their moment get more turns. */
 const frequentKinds: readonly NodeFaultKind[] = ["partition", "crash", "power-cut"];
-const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
 const stoppingKinds: readonly NodeFaultKind[] = [...restartingKinds, "pause"];
 const deposingKinds: readonly NodeFaultKind[] = [...stoppingKinds, "partition"];
 const leadersSide: readonly Group[] = ["leader", "leader's minority"];

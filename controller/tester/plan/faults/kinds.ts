@@ -54,3 +54,6 @@ export type DrawnEntry = Partial<Pick<NodeFault, "kind" | "text">> & {
   readonly list: "faults" | "leaders" | "newKeys" | "stops";
   readonly fields: object;
 };
+
+/** The kinds that restart a node. Each costs the start of a process, and can repair what other faults have broken. */
+export const restartingKinds: readonly NodeFaultKind[] = ["crash", "power-cut"];
