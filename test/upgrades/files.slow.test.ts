@@ -20,13 +20,16 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   const runs = readdirSync(folder).filter((name) => !name.endsWith(".mjs"));
   const runsWithModel = ["model", "http"];
   const runsOfOwnNodes = runs.filter((run) => run === "test" || runsWithModel.includes(run));
+  // The model run of 06df1a3b is valid and has no HTTP requests, so it gets a timeline.
+  const runsWithSteps = isSince(release, "f32f27a2") ? runs.filter((run) => runsWithModel.includes(run)) : [];
   const read = (...path: string[]): string => readFileSync(join(folder, ...path), "utf8");
+  const countCalls = (run: string): number => read(run, "history.jsonl").trim().split("\n").length;
 
-  /** What `adrift open` puts into the page. */
-  async function open(run: string) {
+  /** What `adrift open` puts into this element of the page. */
+  async function open(run: string, id = "opened") {
     expect(await adrift(["open", run, "--export", `${run}-page`])).toMatchObject({ status: 0 });
-    const [, json = ""] =
-      /<script type="application\/json" id="opened">(.*)<\/script>/.exec(read(`${run}-page`, "index.html")) ?? [];
+    const element = new RegExp(`<script type="application/json" id="${id}">(.*)</script>`);
+    const [, json = ""] = element.exec(read(`${run}-page`, "index.html")) ?? [];
     return JSON.parse(json);
   }
 
@@ -104,8 +107,22 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect(out).toContain("it ran the stored experiment.yaml instead");
   });
 
-  test.each(runsOfOwnNodes)("then the %s run of own nodes is shown and repeated", async (run) => {
-    expect((await open(run)).film.operations.length).toBe(read(run, "history.jsonl").trim().split("\n").length);
+  test.each(runsOfOwnNodes.filter((run) => !runsWithSteps.includes(run)))(
+    "then the timeline of the %s run of own nodes has all its requests",
+    async (run) => {
+      expect((await open(run)).film.operations.length).toBe(countCalls(run));
+    },
+  );
+
+  test.each(runsWithSteps)("then the steps of the %s run have all its requests, and its verdict", async (run) => {
+    const { verdict, detailed } = await open(run, "walkthrough");
+    expect(verdict).toBe(JSON.parse(read(run, "verdict.json")).verdict);
+    expect(detailed.filter(({ kind, from }) => kind === "request" && from.startsWith("c"))).toHaveLength(
+      countCalls(run),
+    );
+  });
+
+  test.each(runsOfOwnNodes)("then the %s run of own nodes is repeated", async (run) => {
     const { out } = await adrift(["replay", run, "--json"]);
     expect(JSON.parse(out).fingerprints).toEqual({
       kept: JSON.parse(read(run, "run.json")).fingerprint,
