@@ -1,7 +1,9 @@
 import { once } from "node:events";
 import { Duplex } from "node:stream";
+import { Aedes } from "aedes";
 import * as fc from "fast-check";
-import { describe, expect, test } from "vitest";
+import { generate } from "mqtt-packet";
+import { describe, expect, onTestFinished, test } from "vitest";
 import { BoundedStream, type DisconnectReason } from "./bounded-stream.ts";
 import { brokerLimits } from "./broker-limits.ts";
 
@@ -57,6 +59,29 @@ describe("the broker's stream for one client", () => {
       }),
       { numRuns: 100 },
     );
+  });
+
+  test("given several chunks in one turn, then aedes handles each of their packets once, and in order", async () => {
+    const aedes = await Aedes.createBroker({ concurrency: 0 });
+    onTestFinished(() => aedes.close());
+    const { transport, stream } = open();
+    const client = aedes.handle(stream);
+    transport.deliver(generate({ cmd: "connect", clientId: "anna" }));
+    await once(client, "connected");
+    const received: string[] = [];
+    aedes.authorizePublish = (_client, { payload }, callback) => {
+      received.push(String(payload));
+      callback(null);
+    };
+
+    const payloads = ["a", "bb", "ccc", "dddd", "eeeee"];
+    for (const payload of payloads) {
+      transport.deliver(generate({ cmd: "publish", topic: "t", payload, qos: 0, dup: false, retain: false }));
+    }
+    transport.push(null);
+    await once(stream, "close");
+
+    expect(received).toEqual(payloads);
   });
 
   test("given a client that sends a packet and closes immediately, then the packet can still be read, and the stream ends", async () => {

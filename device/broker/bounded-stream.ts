@@ -56,6 +56,18 @@ export class BoundedStream extends Duplex {
     return this.#transport.writableLength;
   }
 
+  /**
+   * Without a size, returns all buffered chunks, where Node 26 would return only the first. aedes reads again while it handles a
+   * packet, and a further chunk would enter its parser in the middle of that one.
+   */
+  override read(size?: number | null): Buffer | null {
+    if (typeof size === "number") return super.read(size);
+    const chunks: Buffer[] = [];
+    // Reading them by their total size would raise the limit of the buffer to that size.
+    for (let chunk = super.read(); chunk !== null; chunk = super.read()) chunks.push(chunk);
+    return chunks.length > 1 ? Buffer.concat(chunks) : (chunks[0] ?? null);
+  }
+
   override _read(): void {
     this.#isWanted = true;
     if (!this.#isPaused) this.#transport.resume();

@@ -1,7 +1,7 @@
 /**
  * Avoids a leak in mqtt-packet 9, the encoder of MQTT.js and Aedes. It caches the encoding of each packet length below 16,384
- * for ever, as a slice of Node's buffer pool. Each slice retains a slab of 8 KiB, which adds up to 128 MiB. Lengths that are
- * encoded together share their slabs.
+ * for ever, as a slice of Node's buffer pool. Each slice retains a slab, which adds up to 128 MiB on Node 20 and 1 GiB on
+ * Node 26. Lengths that are encoded together share their slabs.
  */
 
 import { writeToStream } from "mqtt-packet";
