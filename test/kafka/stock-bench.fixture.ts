@@ -1,6 +1,5 @@
 /** A local bench for Kafka's stock clients, with long timeouts for a machine that is busy. */
 
-import { once } from "node:events";
 import { connect } from "node:net";
 import { vi } from "vitest";
 import { type LocalBench, startLocalBench } from "../../controller/bench/local/local-bench.ts";
@@ -67,11 +66,10 @@ export async function compressionsIn({ servers }: Target, name: string): Promise
     const socket = connect(Number(server.split(":")[1]), "127.0.0.1");
     socket.write(encodeRequest(header, { maxWaitMs: 0, minBytes: 0, maxBytes: 1_000_000, topics }));
     let frame = Buffer.alloc(0);
-    while (frame.length < 4 || frame.length < 4 + frame.readInt32BE()) {
-      await once(socket, "readable");
-      frame = Buffer.concat([frame, socket.read() ?? Buffer.alloc(0)]);
+    for await (const chunk of socket) {
+      frame = Buffer.concat([frame, chunk]);
+      if (frame.length >= 4 && frame.length >= 4 + frame.readInt32BE()) break;
     }
-    socket.destroy();
     const records = decodeResponse(header, frame.subarray(4))?.topics[0]?.partitions[0]?.records;
     for (const batch of batchesIn(records ?? Buffer.alloc(0))) found.add(batch.header.compression);
   }
