@@ -1,7 +1,7 @@
 /** The runs, benches, experiments and configurations that the releases wrote. */
 
 import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { extname, join } from "node:path";
 import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
 import { prepare } from "../../controller/runs/prepare.ts";
@@ -17,13 +17,15 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
   const { adrift, folder } = shell;
   afterAll(() => shell.remove());
   unpack(readStored(release, "runs"), folder);
-  const runs = readdirSync(folder).filter((name) => !name.endsWith(".mjs"));
-  const runsWithModel = ["model", "http"];
-  const runsOfOwnNodes = runs.filter((run) => run === "test" || runsWithModel.includes(run));
+  const runs = readdirSync(folder).filter((name) => extname(name) === "");
+  const runsWithModel = ["model", "http", "backing"];
+  const runsOfOwnNodes = runs.filter((run) => ["test", "stage", ...runsWithModel].includes(run));
   // The model run of 06df1a3b is valid and has no HTTP requests, so it gets a timeline.
   const runsWithSteps = isSince(release, "f32f27a2") ? runs.filter((run) => runsWithModel.includes(run)) : [];
   const read = (...path: string[]): string => readFileSync(join(folder, ...path), "utf8");
-  const countCalls = (run: string): number => read(run, "history.jsonl").trim().split("\n").length;
+  // The history of a stage has a line for each invocation, and another for its completion.
+  const countCalls = (run: string): number =>
+    read(run, "history.jsonl").trim().split("\n").length / (run === "stage" ? 2 : 1);
 
   /** What `adrift open` puts into this element of the page. */
   async function open(run: string, id = "opened") {

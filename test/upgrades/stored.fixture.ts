@@ -24,6 +24,11 @@ export function isSince(release: ReleaseName, first: ReleaseName): boolean {
   return releases.indexOf(release) >= releases.indexOf(first);
 }
 
+/** Whether a release is later than `earlier`. */
+export function isAfter(release: ReleaseName, earlier: ReleaseName): boolean {
+  return !isSince(earlier, release);
+}
+
 /** The content of files by their paths. */
 export type Files = ReadonlyMap<string, Buffer>;
 

@@ -12,49 +12,9 @@ import { Connection } from "../../device/mqtt/connection.ts";
 import { isSignal } from "../../device/transport/lanes/signals.ts";
 import { Release } from "./release.fixture.ts";
 import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
+import { commandsOf, experiment, programsOf } from "./runs.fixture.ts";
 import { useServices } from "./services.fixture.ts";
 import { ballast, isSince, releases, writeStored } from "./stored.fixture.ts";
-
-const experiment = `name: short
-bench: three-boards
-duration: 6s
-workload: { clients: 2, operationsPerSecond: 5 }
-faults:
-  - { fault: cut, target: leader, at: 1s, for: 2s }
-  - { fault: transfer-leadership, target: a follower, at: 5s }
-expect: [linearizable, exactly-once]
-`;
-
-const echo = "export default () => ({ echo: ({ echo }) => ({ echo }) });\n";
-
-/** A counter in a file, whose asynchronous writes take virtual time. */
-const counter = `import { appendFile, readFile } from "node:fs/promises";
-const file = process.env.ADRIFT_DATA + "/count";
-let latest = appendFile(file, "");
-export default () => ({
-  next() {
-    latest = latest.then(() => appendFile(file, "x")).then(() => readFile(file));
-    return latest.then(({ length }) => ({ value: length }));
-  },
-});
-`;
-
-const counterModel = `export default { initial: 0, step: (count) => ({ state: count + 1, output: count + 1 }) };
-export const generate = () => ({ type: "next" });
-`;
-
-/** An HTTP server that asks the other node before it responds. */
-const relay = `import { createServer } from "node:http";
-const ask = () => fetch("http://" + process.env.ADRIFT_PEERS + "/peer", { signal: AbortSignal.timeout(300) });
-createServer(async ({ url }, response) => {
-  if (url !== "/peer") response.statusCode = await ask().then(({ status }) => status, () => 503);
-  response.end();
-}).listen(process.env.PORT);
-`;
-
-const relayModel = `export default { initial: null, step: (state) => ({ state, output: { status: 200 } }) };
-export const generate = () => ({ method: "GET", path: "/" });
-`;
 
 const name = releases.find((each) => each === process.argv[2]);
 if (name === undefined) throw new Error(`Name one of the releases: ${releases.join(", ")}.`);
@@ -158,41 +118,17 @@ async function recordRestoredRack(): Promise<void> {
 }
 
 async function recordRuns(): Promise<void> {
-  const commands = {
-    simulated: ["run", "short.yaml"],
-    local: ["run", "short.yaml", "--bench", "local:three-boards"],
-    fuzz: ["fuzz", "--mutant", "allows-two-changes-at-once"],
-    ...(name === "22ce4df"
-      ? {}
-      : {
-          lock: ["run", "lock-holder-cut"],
-          test: ["test", "-w", "echo", "--node-count", "2", "--time-limit", "1", "echo.mjs"],
-        }),
-    ...(isSince(release.name, "06df1a3b") && {
-      model: "test --model model.mjs --node-count 1 --concurrency 2 --rate 2 --nemesis all counter.mjs".split(" "),
-    }),
-    ...(isSince(release.name, "f32f27a2") && {
-      http: "test --model http.mjs --node-count 2 --rate 2 --nemesis partition -- node relay.mjs".split(" "),
-    }),
-  };
   const folder = mkdtempSync(join(tmpdir(), "adrift-stored-"));
   try {
     writeFileSync(join(folder, "short.yaml"), experiment);
-    const programs = {
-      "echo.mjs": echo,
-      "counter.mjs": counter,
-      "model.mjs": counterModel,
-      "relay.mjs": relay,
-      "http.mjs": relayModel,
-    };
-    for (const [file, text] of Object.entries(programs)) {
+    for (const [file, text] of Object.entries(programsOf(release))) {
       writeFileSync(join(folder, file), text);
       files.set(`runs/${file}`, Buffer.from(text));
     }
-    for (const [run, words] of Object.entries(commands)) {
+    for (const [run, line] of Object.entries(commandsOf(release.name))) {
       // The counter does not flush, so its run is invalid and shrunk where a power cut loses writes.
       const isInvalid = run === "model" && isSince(release.name, "f32f27a2");
-      await release.adrift(folder, words).catch((error) => {
+      await release.adrift(folder, line.split(" ")).catch((error) => {
         if (!isInvalid || error.code !== 1) throw error;
       });
       add(`runs/${run}`, join(folder, "runs/latest"));
