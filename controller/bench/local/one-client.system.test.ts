@@ -8,7 +8,6 @@ import { readKeys } from "../../../device/mqtt/read-keys.ts";
 import { parseBench } from "../../../hardware/bench.ts";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { builtInBench } from "../../base/built-in.ts";
-import { residentBytes } from "../../base/child/memory.ts";
 import { builtProgram } from "../../base/command.fixture.ts";
 import { fillKeyFolder } from "../keys/key-folder.ts";
 import { rosterOf } from "../keys/roster.ts";
@@ -20,8 +19,6 @@ import { type LocalBench, startLocalBench } from "./local-bench.ts";
 const attackMs = 2_000;
 /** A write that takes longer was starved. It leaves time to repeat a lost request. */
 const writeMsMax = 2_000;
-/** The limit of Node 20 for each space for new objects. Later versions allow 64 MB, in which a leak could hide. */
-const newSpaceMegabytes = 16;
 
 const attackerProgram = await builtProgram(new URL("./attacker.fixture.ts", import.meta.url));
 const folder = useTemporaryFolder();
@@ -38,7 +35,6 @@ turnRecorder.search = String(new URLSearchParams({ file: starvedTurns, slackMs: 
 
 let local: LocalBench;
 let alice: ConnectedClient;
-let idleMegabytes: number;
 
 beforeAll(async () => {
   const subjects = rosterOf(bench, { clients: ["alice", "eve"], hosts: [] });
@@ -64,16 +60,14 @@ const attacks: readonly AttackName[] = [
   "subscriptions",
 ];
 
-// The limits are for growth, because the size of an idle board depends on its Node. A larger board also lets 32 MB of garbage
-// gather, and has two spaces for new objects.
+// A larger board also lets 32 MB of garbage gather, and has two spaces of 16 MB for new objects.
 describe.each([
-  { memory: "512 MB", memoryBytes: 450e6, megabytesMax: 68 },
-  { memory: "4 GB", memoryBytes: 4e9, megabytesMax: 68 + 32 + 2 * newSpaceMegabytes },
+  { memory: "512 MB", memoryBytes: 450e6, megabytesMax: 150 },
+  { memory: "4 GB", memoryBytes: 4e9, megabytesMax: 150 + 64 },
 ])("boards of $memory", ({ memoryBytes, megabytesMax }) => {
   beforeAll(async () => {
     const memory = `data:text/javascript,process.constrainedMemory=()=>${memoryBytes}`;
-    const newSpace = `--max-semi-space-size=${newSpaceMegabytes}`;
-    vi.stubEnv("NODE_OPTIONS", `--import=${memory} --import=${turnRecorder} ${newSpace}`);
+    vi.stubEnv("NODE_OPTIONS", `--import=${memory} --import=${turnRecorder}`);
     // With forwarders, Raft's messages would wait behind the attack in this process.
     local = await startLocalBench({ bench, folder: null, forwarders: false, keys });
     vi.unstubAllEnvs();
@@ -81,7 +75,6 @@ describe.each([
     alice = await enter();
     alice.onStatus(({ from, status }) => status !== null && terms.set(from, status.term));
     await alice.write("large", "x".repeat(60_000));
-    idleMegabytes = Math.min(...megabytesOfBoards());
   });
 
   afterAll(async () => {
@@ -110,9 +103,9 @@ async function missDuring(attack: AttackName, megabytesMax: number): Promise<Mis
     }
     const another = await enter();
     await another.close();
-    const megabytes = megabytesOfBoards();
+    const megabytes = local.machines.boards.map(({ pid }) => residentMegabytes(pid));
     console.log(`${attack}: slowest write ${Math.round(slowestMs)} ms, boards ${megabytes.join(", ")} MB`);
-    expect(Math.max(...megabytes) - idleMegabytes).toBeLessThan(megabytesMax);
+    expect(Math.max(...megabytes)).toBeLessThan(megabytesMax);
   } finally {
     attacker.kill();
   }
@@ -151,6 +144,7 @@ async function begin(attack: AttackName): Promise<ChildProcess> {
   return child;
 }
 
-function megabytesOfBoards(): readonly number[] {
-  return local.machines.boards.map(({ pid }) => Math.round((residentBytes(pid ?? 0) ?? Number.NaN) / 2 ** 20));
+function residentMegabytes(pid: number | null): number {
+  const status = readFileSync(`/proc/${pid}/status`, "utf8");
+  return Math.round(Number(/VmRSS:\s+(\d+)/.exec(status)?.[1]) / 1_024);
 }

@@ -4,7 +4,7 @@ import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { isDeepStrictEqual } from "node:util";
 import { gzipSync } from "node:zlib";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { MemoryWatch } from "../../../controller/base/child/memory.ts";
 import { expectInTime } from "../../../controller/bench/stalls.fixture.ts";
 import { pidsOf } from "../../../controller/benchmark/adrift-cluster.ts";
@@ -112,9 +112,6 @@ async function sendAll(boards: Boards): Promise<string | null> {
 }
 
 test.skipIf(lacks("kcat"))("no client costs a board its memory, its roles or its other clients", async () => {
-  // The limit is for what a board retains. Node 26 would add up to 120 MB of buffers that it has not collected yet.
-  vi.stubEnv("NODE_OPTIONS", "--expose-gc --import=data:text/javascript,setInterval(gc,100).unref()");
-  onTestFinished(() => void vi.unstubAllEnvs());
   await expectInTime(async () => {
     const boards = await Boards.start();
     const what = await sendAll(boards).finally(() => boards.each("kill"));
