@@ -28,6 +28,15 @@ test("a declared length reserves no memory", () => {
   }
 });
 
+test("closing frees the incomplete frame, and leaves the frames that were returned", () => {
+  const splitter = new FrameSplitter(20);
+  const chunks = [Uint8Array.of(0, 0, 0, 2, 7), Uint8Array.of(8, 0, 0, 0, 1, 9, 0, 0, 0, 2, 1)];
+  const frames = chunks.flatMap((chunk) => splitter.add(chunk));
+  expect(splitter.heldBytes).toBeGreaterThan(0);
+  splitter.close();
+  expect([frames, splitter.heldBytes]).toEqual([[Uint8Array.of(7, 8), Uint8Array.of(9)], 0]);
+});
+
 test.each([
   ["one byte above the limit", [0, 0, 0, 21], 21],
   ["negative", [0xff, 0xff, 0xff, 0xff], -1],

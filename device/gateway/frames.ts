@@ -46,12 +46,20 @@ export class FrameSplitter {
     return frames;
   }
 
+  /** Frees the incomplete frame, when the connection has closed. */
+  close(): void {
+    free(this.#partial);
+    this.#partial = nothing;
+    this.#filled = 0;
+  }
+
   /** Appends to the incomplete frame, and returns it if it is complete. */
   #collect(piece: Uint8Array, size: number): Uint8Array | null {
     const filled = this.#filled + piece.length;
     if (filled > this.#partial.length) {
       const grown = new Uint8Array(Math.min(size, 2 * filled));
       grown.set(this.#partial);
+      free(this.#partial);
       this.#partial = grown;
     }
     const frame = this.#partial;
@@ -71,4 +79,13 @@ export class FrameSplitter {
     this.#refusedLength = length;
     return Number.POSITIVE_INFINITY;
   }
+}
+
+/**
+ * Returns the memory of `bytes` at once. Nothing else may refer to it. Left to the collector, the buffers of frames that
+ * clients never finish gather to several times a board's limit for them. Node 20 has no `transfer`, but collects earlier.
+ */
+function free(bytes: Uint8Array<ArrayBuffer>): void {
+  const buffer: ArrayBuffer & { transfer?(length: number): ArrayBuffer } = bytes.buffer;
+  if (bytes !== nothing) buffer.transfer?.(0);
 }

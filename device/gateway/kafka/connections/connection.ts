@@ -154,6 +154,7 @@ export class Connection {
   /** Frees the buffers, since callbacks may refer to the connection for a while. */
   close(): void {
     this.isClosed = true;
+    this.splitter.close();
     this.#frames.removeAll(() => true);
     this.#slots.removeAll(() => true);
   }
