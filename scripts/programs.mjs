@@ -12,6 +12,23 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const labelMark = "// adrift-label-max 8\n";
 
 /**
+ * Loads `node:http` with `require`. An `import` evaluates all of its exports, and its `WebSocket` loads Node's whole client for
+ * `fetch`. That would cost each board 3 to 5 MB.
+ *
+ * @type {import("esbuild").Plugin}
+ */
+const requiredHttp = {
+  name: "required-http",
+  setup(bundler) {
+    const namespace = "required";
+    bundler.onResolve({ filter: /^(node:)?http$/ }, ({ kind }) =>
+      kind === "require-call" ? null : { path: "http", namespace },
+    );
+    bundler.onLoad({ filter: /^http$/, namespace }, () => ({ contents: 'module.exports = require("node:http");' }));
+  },
+};
+
+/**
  * Writes `board.mjs`, `lua.mjs` and `broker.mjs` into a folder.
  *
  * @param {string} folder created if it does not exist
@@ -100,6 +117,7 @@ async function bundle(entry, outFile, { external = [], marks = "", define = {}, 
     external: ["socks", ...external],
     // MQTT.js uses these timers only in a browser.
     alias: { "worker-timers": "node:timers" },
+    plugins: [requiredHttp],
     define: { adriftVersion: JSON.stringify(packageVersion()), ...define },
     // CommonJS packages call `require` for Node's modules, but an ES module has no `require`.
     banner: {

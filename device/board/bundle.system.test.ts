@@ -63,6 +63,15 @@ describe("given the bundled programs in a separate folder", () => {
     expect(runBoard("--version")).toEqual({ status: 0, out: `${version}\n`, err: "" });
   });
 
+  test("then the board does not load Node's client for `fetch`", () => {
+    const listing = "data:text/javascript,process.on('exit',()=>console.log(process.moduleLoadList.join()))";
+    const loaded = execFileSync(process.execPath, ["--import", listing, programs.board, "--version"], {
+      encoding: "utf8",
+    });
+    expect(loaded).toContain("NativeModule http,");
+    expect(loaded).not.toContain("undici");
+  });
+
   test("when its configuration is invalid, then it prints all problems and does not start", () => {
     const config = write("invalid.yaml", "board: Pi 1\nboards: []\nbrokers: 3\n");
     const { status, err } = runBoard("--config", config);
