@@ -35,3 +35,27 @@ test.each([
     expect(stdout).toBe(`${first}\nlarge\n`);
   },
 );
+
+/** Allocates 2 GB of objects that each survive a collection, and prints the largest size of the space for new objects. */
+const busyProgram = `
+  import { setImmediate as nextTurn } from "node:timers/promises";
+  import { getHeapSpaceStatistics } from "node:v8";
+  import { adaptGarbageCollection } from "./garbage-collection.ts";
+
+  adaptGarbageCollection(4e9);
+  const state = [];
+  let mostBytes = 0;
+  for (let count = 0; count < 40_000; count += 1) {
+    state[count % 100] = new Array(6_000).fill(count);
+    await nextTurn();
+    const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+    mostBytes = Math.max(mostBytes, space.space_used_size + space.space_available_size);
+  }
+  console.log(Math.round(mostBytes / 2 ** 20));
+`;
+
+test("given much memory and a small state, then the space for new objects grows to 16 MB under load, and no further", async () => {
+  const options = ["--import", "tsx", "--input-type=module", "--eval", busyProgram];
+  const { stdout } = await promisify(execFile)(process.execPath, options, { cwd: import.meta.dirname });
+  expect(stdout).toBe("16\n");
+});

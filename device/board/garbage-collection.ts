@@ -6,7 +6,8 @@
  * the board's memory demands.
  */
 
-import { getHeapStatistics, setFlagsFromString } from "node:v8";
+import { PerformanceObserver } from "node:perf_hooks";
+import { getHeapSpaceStatistics, getHeapStatistics, setFlagsFromString } from "node:v8";
 
 /** Only boards of 512 MB have less. One of 1 GB reports about 900 MB. */
 const smallMemoryBytes = 800_000_000;
@@ -16,6 +17,12 @@ const largeHeapBytes = 100_000_000;
 
 /** The garbage that may gather between two full collections, unless the board is small. It includes the bytes of messages. */
 const garbageBytesMax = 32_000_000;
+
+/** The space for new objects exists twice. Node 20 lets it grow to this size under load, and later versions to 64 MB. */
+const newSpaceBytesMax = 16_000_000;
+
+/** Small buffers are slices of a shared block, and each keeps its whole block alive. This is Node 20's size. Node 26 takes 64 KiB. */
+const smallPoolBytes = 8_192;
 
 /** Adapts the collector to the board's memory, and from then on to the size of its heap. */
 export function adaptGarbageCollection(memoryBytes: number): void {
@@ -27,12 +34,25 @@ export function adaptGarbageCollection(memoryBytes: number): void {
     const heapBytes = getHeapStatistics().used_heap_size;
     isLarge ||= heapBytes >= largeHeapBytes;
     setFlagsFromString(`--heap-growing-percent=${Math.max(20, Math.round((100 * garbageBytes) / heapBytes))}`);
-    // With 2, the space for new objects grows under load: with 4 GB of memory, from 1 to 16 MB on Node 20, and to 64 MB on Node 24.
-    setFlagsFromString(`--semi-space-growth-factor=${isSmall && !isLarge ? 1 : 2}`);
+    limitNewSpace();
+  }
+
+  // V8 reads its own limit for this space only at the start of the process, but this factor whenever the space is to grow.
+  function limitNewSpace(): void {
+    const mayGrow = isLarge || (!isSmall && newSpaceBytes() < newSpaceBytesMax);
+    setFlagsFromString(`--semi-space-growth-factor=${mayGrow ? 2 : 1}`);
   }
 
   // On a busy machine the main thread would wait until helper threads get a core.
   setFlagsFromString("--no-parallel-scavenge");
+  if (isSmall) Buffer.poolSize = smallPoolBytes;
   adapt();
   setInterval(adapt, 1_000).unref();
+  // The space can double several times in a second.
+  if (!isSmall) new PerformanceObserver(limitNewSpace).observe({ type: "gc" });
+}
+
+function newSpaceBytes(): number {
+  const space = getHeapSpaceStatistics().find(({ space_name }) => space_name === "new_space");
+  return space === undefined ? 0 : space.space_used_size + space.space_available_size;
 }
