@@ -15,7 +15,7 @@
 import type { Operation } from "../history/operations.ts";
 import { breadthFirst } from "./breadth-first/search.ts";
 import type { Budget } from "./budget.ts";
-import { type Plan, planOf } from "./plan.ts";
+import { isCertain, type Plan, planOf } from "./plan.ts";
 import { type Search, withoutProgress } from "./search.ts";
 import { findSourceless } from "./sources.ts";
 import { decideUnique } from "./unique-values.ts";
@@ -87,11 +87,17 @@ function canChange({ op, result }: Operation): boolean {
  * The first step that requires a certain state either finds it at the beginning or finds what a setter left. In the
  * first case, optional steps before it need not have happened, so it suffices to begin with each required state. In
  * the second case, any other initial state will do.
+ *
+ * A cas that did not swap is the exception: it can show that the required state came later. An optional swap may have
+ * brought it, so the state that such a swap expects is tried as well.
  */
 function beginningsOf({ steps, values, grows }: Plan): readonly State[] | null {
   const states = new Set<State>([absent, unobserved]);
-  for (const { action, optional, group } of steps) {
-    if (optional || group >= 0) continue;
+  const hasFailedCas = steps.some(({ action }) => action.kind === "differs");
+  for (const step of steps) {
+    const { action } = step;
+    if (hasFailedCas && action.kind === "swap") states.add(action.from);
+    if (!isCertain(step)) continue;
     switch (action.kind) {
       case "set":
       case "remove":
