@@ -36,7 +36,7 @@ test.each([
   },
 );
 
-/** Allocates 2 GB of objects that each survive a collection, and prints the largest size of the space for new objects. */
+/** Allocates 2 GB of arrays, of which the latest 5 MB stay alive, and prints the largest size of the space for new objects. */
 const busyProgram = `
   import { setImmediate as nextTurn } from "node:timers/promises";
   import { getHeapSpaceStatistics } from "node:v8";

@@ -82,7 +82,7 @@ export class FrameSplitter {
 }
 
 /**
- * Returns the memory of `bytes` at once. Nothing else may refer to it. Left to the collector, the buffers of frames that
+ * Releases the memory of `bytes` at once. Nothing else may refer to it. Left to the collector, the buffers of frames that
  * clients never finish gather to several times a board's limit for them. Node 20 has no `transfer`, but collects earlier.
  */
 function free(bytes: Uint8Array<ArrayBuffer>): void {
