@@ -1,6 +1,5 @@
 /** A rack that was set up with a release, and an operator of this version. */
 
-import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout as pause } from "node:timers/promises";
@@ -112,7 +111,9 @@ export class ReleaseRack {
     const socket = this.dial(board, port);
     try {
       socket.write(`${line}\r\n`);
-      return String(await once(socket, "data")).trim();
+      for await (const bytes of socket) return String(bytes).trim();
+      // A failover of the cache closes all connections.
+      throw new Error(`${board} closed the connection without an answer to ${line}.`);
     } finally {
       socket.destroy();
     }
