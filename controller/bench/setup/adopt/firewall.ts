@@ -157,20 +157,23 @@ function servicesOf(bench: Bench): readonly Service[] {
   return [...brokers, ...protocols].filter(({ host }) => !isIPv6(host));
 }
 
-async function whileListening<Result>(
+async function whileListening(
   named: Named,
   services: readonly Service[],
-  work: () => Promise<Result>,
-): Promise<Result> {
+  attempt: () => Promise<readonly Trial[]>,
+): Promise<readonly Trial[]> {
   const listening = [...named].map(([board, { session, addresses }]) => {
     const ports = services.filter(({ node }) => node === board).map(({ port }) => port);
     return listenOn(runIn(session), addresses.filter(isIPv4), ports);
   });
   // After a failure, the listeners end with their sessions.
   const stops = await Promise.all(listening);
-  const result = await work();
+  const first = await attempt();
+  // If a board has just stopped, as one does that fails at each start, its port had no listener for a moment.
+  const hasClosedPort = first.some(({ node, address, isOpen }) => named.has(node) && address !== null && !isOpen);
+  const trials = hasClosedPort ? await attempt() : first;
   await Promise.all(stops.map((stop) => stop()));
-  return result;
+  return trials;
 }
 
 async function tryServices(

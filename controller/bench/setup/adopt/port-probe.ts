@@ -24,22 +24,28 @@ const lookupSecondsMax = 12;
 const listenSecondsMax = 120;
 
 /**
- * Listens on each address and port that is free; a running board answers on its own. The kernel completes the connections. The
- * listener ends with the calling shell, so that an interrupted adoption leaves no port in use.
+ * Listens on each address and port that is free, or becomes free; a running board answers on its own. The kernel completes the
+ * connections. The listener ends with the calling shell, so that an interrupted adoption leaves no port in use.
  */
 const listener = String.raw`
   use IO::Socket::INET;
   my ($seconds, $addresses, @ports) = @ARGV;
-  my @sockets = map {
-    my $address = $_;
-    map { IO::Socket::INET->new(LocalAddr => $address, LocalPort => $_, Listen => 128, ReuseAddr => 1) } @ports;
-  } split(" ", $addresses);
+  my %sockets;
+  sub takeFreePorts {
+    for my $address (split(" ", $addresses)) {
+      $sockets{"$address:$_"} ||= IO::Socket::INET->new(LocalAddr => "$address:$_", Listen => 128, ReuseAddr => 1) for @ports;
+    }
+  }
+  takeFreePorts();
   my $shell = getppid();
   if (my $child = fork() // die "fork: $!") { print "listener=$child\n"; exit; }
   close(STDOUT);
   close(STDERR);
   alarm($seconds);
-  select(undef, undef, undef, 0.1) while kill(0, $shell);`;
+  while (kill(0, $shell)) {
+    select(undef, undef, undef, 0.02);
+    takeFreePorts();
+  }`;
 
 /** Connects to all endpoints at once, and prints a line for each: its position, its address, and 1 if it is open. */
 const dialer = String.raw`
