@@ -176,3 +176,18 @@ describe.each([
     expect(JSON.parse(readFileSync(join(shell.folder, run, "verdict.json"), "utf8")).verdict).toBe(verdict);
   });
 });
+
+describe.each([
+  { run: "model", content: "a series, and a write that a power cut loses" },
+  { run: "http", content: "a series of HTTP servers" },
+  { run: "backing", content: "Redis, its faults, and response headers" },
+  { run: "stage", content: "the steps unsaved, busy, drop and rewrite" },
+])("given a run of 0efc8188 with $content", ({ run }) => {
+  test("then it has the label 10, and its replay is the same", async () => {
+    const shell = createTestShell();
+    onTestFinished(() => shell.remove());
+    unpack(readStored("0efc8188", "runs"), shell.folder);
+    expect(JSON.parse(readFileSync(join(shell.folder, run, "run.json"), "utf8")).format).toBe(10);
+    expect(JSON.parse((await shell.adrift(["replay", run, "--json"])).out)).toMatchObject({ same: true });
+  });
+});

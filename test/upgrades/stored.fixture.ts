@@ -14,6 +14,7 @@ export const releases = [
   "979afcb1",
   "06df1a3b",
   "f32f27a2",
+  "0efc8188",
 ] as const;
 
 /** One of `releases`. */
