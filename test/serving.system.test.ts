@@ -2,7 +2,7 @@
 
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, readFileSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -102,7 +102,7 @@ test.each([
   ["follower", "pull"],
   ["stopped follower", "push"],
 ])("given a removed %s with %s, then its ports stay closed until it is added again", async (role, replication) => {
-  const { cwd, client, start, stop, statusOf, socketsOf, expectShut, ask } = await startCluster(replication);
+  const { client, start, stop, statusOf, socketsOf, expectShut, ask } = await startCluster(replication);
   const leader = (await statusOf(null)).member;
   const removed = role === "leader" ? leader : boards.find((board) => board !== leader);
   const voters = boards.filter((board) => board !== removed);
@@ -114,10 +114,6 @@ test.each([
   await expectShut(removed, { isRemoved: true });
   await expect.poll(() => sockets.every(({ closed }) => closed), patience).toBe(true);
 
-  // A board closes its ports at once. Unless its own log has the removal, it then needs two flushes to store that.
-  const isInLog = !(await statusOf(removed)).voters.includes(removed);
-  const stored = () => readFileSync(join(cwd, removed, "log/peers"), "utf8");
-  if (!isInLog) await expect.poll(stored, patience).toContain('"removal"');
   await stop(...voters, removed);
   start(removed);
   await expectShut(removed, { isRemoved: true });

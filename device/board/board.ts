@@ -234,11 +234,13 @@ export class Board {
     this.#arm();
   }
 
-  /** Transfers leadership, if the board leads, and disconnects. */
+  /** Transfers leadership, if the board leads, stores a removal that it has just learned of, and disconnects. */
   async shutDown(withinMs: number): Promise<void> {
     const { clock, configuration } = this.#settings;
-    const untilMs = performance.now() + withinMs;
-    await transferLeadership(this.#replica, clock, configuration.timing.heartbeatMs, untilMs - withinMs / 3);
+    // The last third of the time is for closing.
+    const untilMs = performance.now() + (2 * withinMs) / 3;
+    await transferLeadership(this.#replica, clock, configuration.timing.heartbeatMs, untilMs);
+    while (this.#replica.continueStoringRemoval() && performance.now() < untilMs) await pause(5);
     this.#isClosed = true;
     this.#publisher.stop();
     this.#timer.stop();

@@ -253,6 +253,11 @@ export class Replica {
     else if (this.#damaged === null) this.#earlyStamps.set(board, stamp);
   }
 
+  /** For a shutdown: see `Removal.continueStoring`. */
+  continueStoringRemoval(): boolean {
+    return this.#stopped === null && (this.#running?.guard.removal.continueStoring() ?? false);
+  }
+
   /** Handles a request from a client or an operator. */
   request(request: Request | Administration, via: Via): void {
     this.#input(({ requests }) => requests.handle(request, via), null);

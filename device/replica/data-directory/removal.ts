@@ -69,6 +69,13 @@ export class Removal {
     }
   }
 
+  /** Continues to store this board's removal without a further stamp. Returns whether the disk has yet to get its last write. */
+  continueStoring(): boolean {
+    if (this.#witness.removal === null) return false;
+    this.#store();
+    return this.#label === "raising" || this.#witness.isWriteOverdue;
+  }
+
   /** Waits until all members are updated: if this board is added again, its label counts as the format in use. */
   #store(): void {
     if (this.#label === "raised") this.#witness.storeRemoval(this.#settings.clock.monotonicUs());

@@ -50,6 +50,11 @@ export class Witness {
     return this.#founding;
   }
 
+  /** Whether a write that should begin at once still waits for the previous one. */
+  get isWriteOverdue(): boolean {
+    return this.#isUnsaved && this.#nextWriteUs === 0;
+  }
+
   /** Reads the file. One that is missing or damaged counts as empty. */
   load(done: () => void): void {
     this.#disk.read(file, (read) => {
