@@ -59,6 +59,8 @@ export async function bundlePage(folder) {
       walkthrough: "controller/page/walkthrough/main.tsx",
       "walkthrough-style": "controller/page/walkthrough/walkthrough.css",
       work: "controller/page/labs/store/entry.ts",
+      access: "controller/page/tab/access/entry.ts",
+      "access-style": "controller/page/tab/access/locked.css",
     }),
     bundle(
       folder,

@@ -33,7 +33,7 @@ describe("adrift open", () => {
     const { status, out } = await adrift(["open"], { interrupted: true });
     expect([status, out]).toEqual([
       0,
-      expect.stringMatching(/^The page is at http:\/\/127\.0\.0\.1:\d+\/ until Ctrl-C\.\n$/),
+      expect.stringMatching(/^The page is at http:\/\/127\.0\.0\.1:\d+\/token-\w{32}\/ until Ctrl-C\.\n$/),
     ]);
   });
 

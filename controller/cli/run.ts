@@ -20,6 +20,7 @@ import { replicationOf } from "../experiment/replication.ts";
 import { runText } from "../experiment/report/run-text.ts";
 import { wrapped } from "../experiment/report/text.ts";
 import { verdictDocument } from "../experiment/report/verdict-document.ts";
+import { pageAddress } from "../page/access/token.ts";
 import { JunitFile } from "../runs/junit-file.ts";
 import { experimentSuite } from "../runs/junit-suites.ts";
 import { findDamage, findMutant, requireRule } from "../runs/mutant.ts";
@@ -88,7 +89,7 @@ export async function run(shell: Shell, given: string | undefined, options: RunO
 /** Where the page shows the run, if the user wants that. */
 async function shownRun(kind: RealKind, { open }: RunOptions, { err }: Shell): Promise<ShownRun | null> {
   if (open !== true) return null;
-  const onServed = (port: number) => err.write(`Watch the run at http://127.0.0.1:${port}/\n`);
+  const onServed = (port: number) => err.write(`Watch the run at ${pageAddress(port)}\n`);
   return { place: await placeOfPage(kind, pagePort), onServed };
 }
 

@@ -4,12 +4,13 @@ import { openBrowser } from "../base/browser.ts";
 import { untilInterrupted } from "../base/interruption.ts";
 import { portsFrom } from "../base/ports.ts";
 import type { Shell } from "../base/shell.ts";
+import { pageAddress } from "../page/access/token.ts";
 import { servePage } from "../page/server.ts";
 import type { LazySite } from "../page/site.ts";
 
 /** Prints the address of the page, and opens it in a browser if that is wanted. */
 export function announce({ out }: Shell, port: number, browser: boolean): void {
-  const address = `http://127.0.0.1:${port}/`;
+  const address = pageAddress(port);
   out.write(`The page is at ${address} until Ctrl-C.\n`);
   if (browser && out.isTerminal) openBrowser(address);
 }

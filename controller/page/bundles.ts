@@ -18,11 +18,13 @@ const pageTypes = {
   "extras.js": "text/javascript; charset=utf-8",
   "stories.js": "text/javascript; charset=utf-8",
   "work.js": "text/javascript; charset=utf-8",
+  "access.js": "text/javascript; charset=utf-8",
   "walkthrough.js": "text/javascript; charset=utf-8",
   "page.css": "text/css; charset=utf-8",
   "extras.css": "text/css; charset=utf-8",
   "stories.css": "text/css; charset=utf-8",
   "walkthrough-style.css": "text/css; charset=utf-8",
+  "access-style.css": "text/css; charset=utf-8",
   "font.woff2": "font/woff2",
   "font-license.txt": "text/plain; charset=utf-8",
 };

@@ -6,6 +6,8 @@ import { expect, onTestFinished, test } from "vitest";
 import { ask } from "../../device/broker/http.fixture.ts";
 import { isDirect } from "../../device/broker/loopback.ts";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
+import { lockedText } from "./access/locked-page.ts";
+import { pageAddress } from "./access/token.ts";
 import { finished } from "./labs/store/step-work.ts";
 import { servePage } from "./server.ts";
 
@@ -21,16 +23,17 @@ async function serve() {
     folder,
   );
   onTestFinished(close);
+  const base = new URL(pageAddress(port)).pathname;
   const post = (action: string, content: object, headers = {}) =>
     ask(
       port,
-      `/work/${action}`,
+      `${base}work/${action}`,
       { origin: `http://127.0.0.1:${port}`, ...headers },
       "POST",
       JSON.stringify({ id, ...content }),
     );
   const answerTo = async (action: string, content = {}) => JSON.parse((await post(action, content)).text);
-  return { folder, port, post, answerTo, file: join(folder, lab, "tell.ts") };
+  return { folder, port, base, post, answerTo, file: join(folder, lab, "tell.ts") };
 }
 
 test("reading creates nothing, and a step with any id can be finished", async () => {
@@ -78,10 +81,24 @@ test.each([
   expect(readdirSync(folder)).toEqual([]);
 });
 
+test.each(["/", "/token-/", "/token-0123456789abcdef0123456789abcdef/"])(
+  "another user, who sends the page's headers to %s, neither reads nor writes",
+  async (base) => {
+    const { port, post, file } = await serve();
+    await post("write", { source: "mine" });
+    const body = JSON.stringify({ id, source: "theirs", shared: { source: "mine" } });
+    for (const action of ["read", "write", "versions"]) {
+      const answer = await ask(port, `${base}work/${action}`, { origin: `http://127.0.0.1:${port}` }, "POST", body);
+      expect(answer).toMatchObject({ status: 401, text: lockedText });
+    }
+    expect(readFileSync(file, "utf8")).toBe("mine");
+  },
+);
+
 test("a page that comes through a proxy does not ask for my-labs", async () => {
-  const { port } = await serve();
-  expect((await ask(port, "/labs.html")).text).toContain("my-labs");
-  expect((await ask(port, "/labs.html", { forwarded: "for=192.0.2.1" })).text).not.toContain("my-labs");
+  const { port, base } = await serve();
+  expect((await ask(port, `${base}labs.html`)).text).toContain("my-labs");
+  expect((await ask(port, `${base}labs.html`, { forwarded: "for=192.0.2.1" })).text).not.toContain("my-labs");
 });
 
 test("an unknown lab and oversized code are refused", async () => {

@@ -2,6 +2,7 @@
 
 import type { Browser, Page } from "playwright-core";
 import { builtInBench } from "../../controller/base/built-in.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readFreeExperiment, readSite } from "../../controller/page/site.ts";
 import { parseBench } from "../../hardware/bench.ts";
@@ -29,7 +30,7 @@ export async function measureLongRun(browser: Browser, minutes: number): Promise
   page.setDefaultTimeout(0);
   try {
     const heaps = await Heaps.of(page);
-    await page.goto(`http://127.0.0.1:${server.port}/`);
+    await page.goto(pageAddress(server.port));
     await page.getByRole("button", { name: "Play", exact: true }).click();
     const before = await heaps.megabytes();
     while (!(await page.getByText(wantedSpeed).isVisible())) await page.keyboard.press("=");

@@ -5,6 +5,7 @@ import { runInNewContext } from "node:vm";
 import type { Browser, Page } from "playwright-core";
 import type { BenchWatcher, ExperimentBench } from "../../controller/base/bench.ts";
 import { builtInBench } from "../../controller/base/built-in.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
 import { LiveRecorder } from "../../controller/page/live/live-recorder.ts";
 import { readFreeExperiment } from "../../controller/page/site.ts";
@@ -34,7 +35,7 @@ export async function measureLiveBench(browser: Browser, minutes: number): Promi
   try {
     const heaps = await Heaps.of(page);
     const empty = await heaps.megabytes();
-    await page.goto(`http://127.0.0.1:${served.port}/`);
+    await page.goto(pageAddress(served.port));
     await page.waitForFunction(`document.querySelector("[role=slider]")?.ariaValueNow >= ${60 * minutes}`);
     const tab = (await heaps.megabytes()) - empty;
     const tookMs: number[] = [];

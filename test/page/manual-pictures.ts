@@ -7,6 +7,7 @@ import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { findLab } from "../../controller/course/lab-folders.ts";
 import { readProgram } from "../../controller/course/lab-programs.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import { root } from "../../site/documents.ts";
@@ -20,7 +21,7 @@ const framesMax = 600;
 
 const folder = mkdtempSync(join(tmpdir(), "adrift-pictures-"));
 const server = await servePage(await readSite(null), 0);
-const address = `http://127.0.0.1:${server.port}/`;
+const address = pageAddress(server.port);
 const browser = await launchBrowser();
 try {
   await filmFirstScreen(await browser.newPage({ viewport: { width: 1_180, height: 620 } }));

@@ -6,6 +6,7 @@
 import { parseArgs } from "node:util";
 import { gzipSync } from "node:zlib";
 import { chromium, type Page } from "playwright-core";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import { measureLongRun } from "./hour.ts";
@@ -20,7 +21,7 @@ const site = await readSite(null);
 const server = await servePage(site, 0);
 const browser = await chromium.launch({ executablePath: "/usr/bin/chromium", args: ["--no-sandbox"] });
 try {
-  const address = `http://127.0.0.1:${server.port}/`;
+  const address = pageAddress(server.port);
   const page = await browser.newPage({ viewport: { width: 1440, height: 900 } });
   await page.goto(address);
   await page.locator(".cluster-view .panel").first().waitFor();

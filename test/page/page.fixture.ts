@@ -1,5 +1,6 @@
 import type { Browser, BrowserContextOptions } from "playwright-core";
 import { afterAll, afterEach, beforeAll, expect } from "vitest";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite, type Site } from "../../controller/page/site.ts";
 import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
@@ -20,7 +21,7 @@ export function usePage(launch = launchBrowser) {
   async function serveSite(site: Site): Promise<string> {
     const server = await servePage(site, 0);
     servers.push(server);
-    return `http://127.0.0.1:${server.port}/`;
+    return pageAddress(server.port);
   }
 
   beforeAll(async () => {

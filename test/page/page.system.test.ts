@@ -3,6 +3,7 @@ import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { Film } from "../../controller/page/film/film.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
 import { readFreeExperiment } from "../../controller/page/site.ts";
@@ -399,7 +400,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
       place: 0,
     });
     onTestFinished(() => served.close("The lesson is over."));
-    const page = await open(`http://127.0.0.1:${served.port}/#five-boards/cut-leader?seed=6&at=2`);
+    const page = await open(`${pageAddress(served.port)}#five-boards/cut-leader?seed=6&at=2`);
     await page.getByText("lesson, live").waitFor();
   });
 

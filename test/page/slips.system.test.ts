@@ -1,6 +1,7 @@
 import { afterAll, afterEach, beforeAll, describe, expect, test, vi } from "vitest";
 import { findLab } from "../../controller/course/lab-folders.ts";
 import { readProgram } from "../../controller/course/lab-programs.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
 import type { LoopbackServer } from "../../device/broker/loopback-server.ts";
@@ -112,7 +113,7 @@ for (const { name, isLacking, openTab } of engines) {
 
     async function load(): Promise<void> {
       await tab.goTo("about:blank");
-      await tab.goTo(`http://127.0.0.1:${server.port}/labs.html#19`);
+      await tab.goTo(`${pageAddress(server.port)}labs.html#19`);
     }
 
     /** Pastes code over the editor's, and waits until "Checking" has come and gone. */

@@ -3,6 +3,7 @@ import { pathToFileURL } from "node:url";
 import type { FrameLocator, Page } from "playwright-core";
 import { afterAll, describe, expect, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { Film } from "../../controller/page/film/film.ts";
 import { storyLink } from "../../controller/page/links.ts";
 import { serveLivePage } from "../../controller/page/live/live-page.ts";
@@ -143,7 +144,7 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     const served = await serveLivePage({ source, person: null, opened, place: 0 });
     onTestFinished(() => served.close("The lesson is over."));
     // Leaving the page aborts its request for the film, which is no error.
-    const page = await visit(browser(), `http://127.0.0.1:${served.port}/`, []);
+    const page = await visit(browser(), pageAddress(served.port), []);
     await link(page, "Adrift").click();
     await firstScreen(page).waitFor();
     await page.goBack();

@@ -5,6 +5,7 @@
 
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { storyLink } from "../../controller/page/links.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
@@ -30,7 +31,7 @@ try {
   for (const { id } of chosen) {
     for (const viewport of viewports) {
       const options = { viewport, reducedMotion: "reduce", colorScheme: values.dark ? "dark" : "light" } as const;
-      const page = await visit(browser, `http://127.0.0.1:${server.port}/${storyLink(id)}`, errors, options);
+      const page = await visit(browser, `${pageAddress(server.port)}${storyLink(id)}`, errors, options);
       if (values.projector) await page.keyboard.press("p");
       const pictures: Buffer[] = [];
       await walk(page, id, async ({ step, phase }) => {

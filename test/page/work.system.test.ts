@@ -1,11 +1,14 @@
 import { mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import type { Page } from "playwright-core";
-import { describe, expect, onTestFinished, test } from "vitest";
+import { describe, expect, onTestFinished, test, vi } from "vitest";
+import { startAdrift } from "../../controller/base/adrift-process.fixture.ts";
+import { reservePort } from "../../controller/base/ports.ts";
+import { pageAddress } from "../../controller/page/access/token.ts";
 import { finished } from "../../controller/page/labs/store/step-work.ts";
 import { servePage } from "../../controller/page/server.ts";
 import { readSite } from "../../controller/page/site.ts";
-import { button, lacksBrowser } from "../browser.fixture.ts";
+import { button, headline, lacksBrowser } from "../browser.fixture.ts";
 import { temporaryFolder } from "../folders.fixture.ts";
 import { barrierFinder } from "./barriers.ts";
 import { usePage } from "./page.fixture.ts";
@@ -73,6 +76,26 @@ describe.skipIf(lacksBrowser)("a learner's work", () => {
     await page.getByText("// in the browser").waitFor({ state: "attached" });
   });
 
+  test("after a restart, an open tab and a bookmark ask for the new address, and continue once it has been opened", async () => {
+    const [folder, page, port] = [temporaryFolder(), await newTab(), await reservePort()];
+    const code = () => readFileSync(join(folder, codeFile), "utf8");
+    const first = await startCommand(folder, port);
+    await begin(page, `${first.address}labs.html#14`);
+    await first.stop();
+    const second = await startCommand(folder, port);
+    await type(page, "// meanwhile");
+    await page.getByRole("alert").getByText("Open the one in your terminal").waitFor();
+    const bookmark = await page.context().newPage();
+    await bookmark.goto(`http://127.0.0.1:${port}/labs.html#14`);
+    await headline(bookmark, "Open the address from your terminal").waitFor();
+    expect(code()).not.toContain("meanwhile");
+
+    await (await page.context().newPage()).goto(second.address);
+    await editorOf(bookmark).getByText("meanwhile").waitFor();
+    await page.getByText(`Your work is kept in ${join(folder, "my-labs")}.`).waitFor();
+    await expect.poll(code, { timeout }).toContain("meanwhile");
+  });
+
   test("work that an earlier release left in the browser reaches my-labs, and overwrites nothing", async () => {
     const [folder, page] = [temporaryFolder(), await newTab()];
     const textOf = (name: string) => readFileSync(join(folder, name), "utf8");
@@ -102,7 +125,18 @@ describe.skipIf(lacksBrowser)("a learner's work", () => {
 async function serve(folder: string, port = 0) {
   const server = await servePage(await readSite(null), port, null, folder);
   onTestFinished(server.close);
-  return { ...server, address: `http://127.0.0.1:${server.port}/` };
+  return { ...server, address: pageAddress(server.port) };
+}
+
+/** Each process has a token of its own. */
+async function startCommand(folder: string, port: number) {
+  const { child, output, ended } = startAdrift(["open", "--port", String(port)], { cwd: folder });
+  const stop = async (): Promise<void> => {
+    child.kill("SIGINT");
+    await ended;
+  };
+  onTestFinished(stop);
+  return { address: await vi.waitUntil(() => /http:\S+/.exec(output())?.[0], { timeout }), stop };
 }
 
 async function begin(page: Page, address: string): Promise<void> {

@@ -18,6 +18,7 @@ import type { LocalBenchEvent } from "../../bench/local/local-bench.ts";
 import { requireNoneRunning } from "../../bench/local/up-file.ts";
 import { withAllProtocols, withProtocols } from "../../bench/protocol-ports.ts";
 import { hasRack, rackAdvice } from "../../bench/running/find-rack.ts";
+import { pageAddress } from "../../page/access/token.ts";
 import { requireKeys, type ServedBench, withServedBench } from "../../runs/serve/up.ts";
 import { pagePort } from "../options.ts";
 import { type ProtocolOptions, protocolsChosenBy } from "./protocol-options.ts";
@@ -106,7 +107,7 @@ function printInstructions(
       `  ${paint("cyan", boards.map(({ address }) => address).join(","))}`,
       "",
     ]),
-    `Watch it and cut its cables in a browser: ${paint("cyan", `http://127.0.0.1:${port}/`)}`,
+    `Watch it and cut its cables in a browser: ${paint("cyan", pageAddress(port))}`,
     "",
     "In another terminal, in this folder:",
     `  ${adrift} ${`put x 1${as}`.padEnd(18)}  write; ${adrift} get x${as} reads`,

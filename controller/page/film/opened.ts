@@ -24,8 +24,8 @@ export type OpenedRun =
 export type OpenedBench = {
   readonly bench: Bench;
   readonly experiment: Experiment;
-  /** Proves to the server that a request comes from this page. */
-  readonly token: string;
+  /** Names the bench in requests, since another one may follow it at the same address. */
+  readonly feedId: string;
   /** Whether the server runs the simulator at the pace of its clock. */
   readonly isSimulated?: boolean;
   /** The cables that a person pulls. */

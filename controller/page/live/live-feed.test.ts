@@ -12,23 +12,23 @@ function createFeed() {
   const recorder = { film, nowUs: 7_000_000, update: () => undefined };
   const person = new PagePerson(60_000);
   const feed = new LiveFeed({ recorder, notice: "It failed.", act: (act) => acts.push(act) }, person);
-  const order = (path: string, body: unknown, token = feed.token) =>
-    feed.receive({ path, headers: { "x-adrift-token": token }, body: JSON.stringify(body) });
+  const order = (path: string, body: unknown, id = feed.id) =>
+    feed.receive({ path, headers: { "x-adrift-feed": id }, body: JSON.stringify(body) });
   return { feed, acts, person, order };
 }
 
-test("given an act with the page's token, then it begins, and the answer says when", () => {
+test("given an act, then it begins, and the answer says when", () => {
   const { acts, order } = createFeed();
   expect(order("/acts", { name: "cut", target: "pi-3" })).toEqual({ status: 200, content: "7000000" });
   expect(acts).toEqual([{ name: "cut", target: "pi-3" }]);
 });
 
-test("given a wrong token or none, then the page neither sees the bench nor acts on it", () => {
+test("given the page of an earlier bench, then it neither sees this one nor acts on it", () => {
   const { feed, acts, order } = createFeed();
   const act = { name: "cut", target: "pi-3" };
-  expect(order("/acts", act, "guessed").status).toBe(403);
+  expect(order("/acts", act, "earlier").status).toBe(403);
   expect(feed.receive({ path: "/acts", headers: {}, body: JSON.stringify(act) }).status).toBe(403);
-  expect(feed.respond("/film/guessed/1/0")?.status).toBe(403);
+  expect(feed.respond("/film/earlier/1/0")?.status).toBe(403);
   expect(acts).toEqual([]);
 });
 
@@ -45,7 +45,7 @@ test.each([
 
 test("given a request to a person, then the page shows it, and answers it", async () => {
   const { feed, person, order } = createFeed();
-  const shown = (): LivePart => JSON.parse(String(feed.respond(`/film/${feed.token}/1/0`)?.content));
+  const shown = (): LivePart => JSON.parse(String(feed.respond(`/film/${feed.id}/1/0`)?.content));
   person.isPresent = true;
   const task = { cable: "pi-3", to: "pull" } as const;
   const asked = person.ask("Pull it.", new AbortController().signal, task);
@@ -63,7 +63,7 @@ describe("when the bench ends", () => {
   afterEach(() => void vi.restoreAllMocks());
 
   function ask(feed: LiveFeed, page: number): LivePart {
-    return JSON.parse(String(feed.respond(`/film/${feed.token}/${page}/0`)?.content));
+    return JSON.parse(String(feed.respond(`/film/${feed.id}/${page}/0`)?.content));
   }
 
   test("given two open pages, then the feed waits until both have received the end", async () => {

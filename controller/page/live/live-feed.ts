@@ -1,6 +1,6 @@
 /** Serves the film of a live bench to the page in parts, and receives the user's acts. */
 
-import { randomBytes, timingSafeEqual } from "node:crypto";
+import { randomBytes } from "node:crypto";
 import { setTimeout as sleep } from "node:timers/promises";
 import * as z from "zod";
 import type { HttpOrder, HttpResponse } from "../../../device/broker/loopback-server.ts";
@@ -29,12 +29,12 @@ const actSchema = z.strictObject({ name: z.enum(actNames), target: z.string().ma
 /** `request` is the text that was answered. */
 const answerSchema = z.strictObject({ request: z.string().max(1_000), answer: z.enum(pageAnswers) });
 
-const refused: HttpResponse = { status: 403, content: "The token is missing or wrong: reload the page.\n" };
+const refused: HttpResponse = { status: 403, content: "Another bench runs at this address now: reload the page.\n" };
 const done: HttpResponse = { status: 204, content: "" };
 
 export class LiveFeed {
-  /** Another web page cannot read this, so it can neither watch the bench nor act on it. */
-  readonly token = randomBytes(16).toString("hex");
+  /** Keeps the page of an earlier bench at the same address from acting on this one. */
+  readonly id = randomBytes(8).toString("hex");
   readonly #source: LiveSource;
   readonly #person: PagePerson | null;
   /** The open pages that have not yet received the last part, and when each of them last polled. */
@@ -48,13 +48,13 @@ export class LiveFeed {
   }
 
   /**
-   * Answers `/film/TOKEN/PAGE/US` with the film after microsecond `US`; `null` for other paths. `PAGE` is an ID that
+   * Answers `/film/FEED/PAGE/US` with the film after microsecond `US`; `null` for other paths. `PAGE` is an ID that
    * each page picks for itself.
    */
   respond(path: string): HttpResponse | null {
-    const [, token, page = "", endUs] = /^\/film\/(\w+)\/(\d{1,15})\/(\d{1,15})$/.exec(path) ?? [];
-    if (token === undefined) return null;
-    if (!this.#isPermitted(token)) return refused;
+    const [, feed, page = "", endUs] = /^\/film\/(\w+)\/(\d{1,15})\/(\d{1,15})$/.exec(path) ?? [];
+    if (feed === undefined) return null;
+    if (feed !== this.id) return refused;
     this.#forgetClosedPages();
     if (this.#ended === null) this.#askedMs.set(page, performance.now());
     else this.#askedMs.delete(page);
@@ -78,7 +78,7 @@ export class LiveFeed {
    * cutter that asked.
    */
   receive({ path, headers, body }: HttpOrder): HttpResponse {
-    if (!this.#isPermitted(String(headers["x-adrift-token"]))) return refused;
+    if (headers["x-adrift-feed"] !== this.id) return refused;
     const json = parseJson(body);
     if (path === "/acts") {
       const act = actSchema.safeParse(json);
@@ -106,10 +106,5 @@ export class LiveFeed {
   #forgetClosedPages(): void {
     const oldestMs = performance.now() - closedAfterMs;
     for (const [page, askedMs] of this.#askedMs) if (askedMs < oldestMs) this.#askedMs.delete(page);
-  }
-
-  #isPermitted(given: string): boolean {
-    const [expected, actual] = [Buffer.from(this.token), Buffer.from(given)];
-    return expected.length === actual.length && timingSafeEqual(expected, actual);
   }
 }

@@ -79,7 +79,7 @@ export async function serveBenchPage(
 export type LivePageSettings = {
   readonly source: LiveSource;
   readonly person: PagePerson | null;
-  readonly opened: Omit<OpenedBench, "token">;
+  readonly opened: Omit<OpenedBench, "feedId">;
   readonly place: ListeningPlace;
   /** Where `my-labs` is. Without it, a learner's work stays in the browser. */
   readonly folder?: string | undefined;
@@ -88,7 +88,7 @@ export type LivePageSettings = {
 /** Serves the page of anything that is recorded while it runs. */
 export async function serveLivePage({ source, person, opened, place, folder }: LivePageSettings): Promise<LivePage> {
   const feed = new LiveFeed(source, person);
-  const site = await readSite({ kind: "live", ...opened, token: feed.token });
+  const site = await readSite({ kind: "live", ...opened, feedId: feed.id });
   const server = await servePage(site, place, feed, folder);
   if (person !== null) person.isPresent = true;
   return {

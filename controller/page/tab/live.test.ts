@@ -11,7 +11,7 @@ import { Player } from "./player.ts";
 
 const bench = parseBench("boards: 3", "bench.yaml");
 const experiment = parseExperiment("duration: 10s", "free.yaml");
-const opened = { bench, experiment, token: "t", pulledByHand: [], refusal: null, refusals: [] };
+const opened = { bench, experiment, feedId: "f", pulledByHand: [], refusal: null, refusals: [] };
 const part: LivePart = {
   part: new Film(bench).since(0, 1),
   hasMore: false,

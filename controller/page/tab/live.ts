@@ -71,7 +71,7 @@ export class LiveBench {
   }
 
   async #post(path: string, content: unknown): Promise<Answer | null> {
-    const headers = { "x-adrift-token": this.opened.token };
+    const headers = { "x-adrift-feed": this.opened.feedId };
     const response = await ask(path, { method: "POST", headers, body: JSON.stringify(content) });
     if (response === null) this.notice.value = lostText;
     else if (!response.isOk) this.notice.value = response.text;
@@ -80,7 +80,7 @@ export class LiveBench {
 
   async #follow(onFilm: () => void): Promise<void> {
     for (;;) {
-      const response = await ask(`film/${this.opened.token}/${this.#id}/${this.film.summary.endUs}`);
+      const response = await ask(`film/${this.opened.feedId}/${this.#id}/${this.film.summary.endUs}`);
       if (response?.isOk === true) {
         const part = JSON.parse(response.text) as LivePart;
         this.#add(part);

@@ -4,6 +4,7 @@ import { type Signal, signal } from "@preact/signals-core";
 import type { CourseStep, StepState } from "../../course/syllabus/course.ts";
 import type { Code, Version } from "../../course/work/versions.ts";
 import { finished, type StepWork } from "../labs/store/step-work.ts";
+import { withStorage } from "./access/browser-storage.ts";
 
 /** One record for each step, so that new code and the version of the old code are stored together or not at all. */
 export type Kept = StepWork &
@@ -91,13 +92,4 @@ function store(id: string, text: string): boolean {
     storage.setItem(`adrift ${id}`, text);
     return true;
   }, false);
-}
-
-/** A browser that blocks storage throws even when `localStorage` is only named. */
-function withStorage<Result>(use: (storage: Storage) => Result, otherwise: Result): Result {
-  try {
-    return use(localStorage);
-  } catch {
-    return otherwise;
-  }
 }

@@ -10,6 +10,7 @@ import type { LabFailure } from "../../course/grade.ts";
 import type { Lab } from "../../course/lab.ts";
 import { type TerminalRun, terminalRunFile } from "../../course/terminal/terminal-run.ts";
 import type { Workspace } from "../../course/workspace.ts";
+import { pageAddress } from "../../page/access/token.ts";
 import { LabsFolder } from "../../page/labs-folder.ts";
 import { servePage } from "../../page/server.ts";
 import type { SiteFile } from "../../page/site.ts";
@@ -40,7 +41,7 @@ export class LabPage {
     if (run !== null) this.#site.set(terminalRunFile, { type: "application/json", content: JSON.stringify(run) });
     this.#server ??= await this.#serve();
     const view = run === null ? "code" : "run";
-    const address = `http://127.0.0.1:${this.#server.port}/labs.html#${this.#lab.number}/${view}`;
+    const address = `${pageAddress(this.#server.port)}labs.html#${this.#lab.number}/${view}`;
     const isWanted = this.#options.browser && !this.#shell.noteInterruption().isRequested;
     if (isWanted && this.#shell.out.isTerminal) openBrowser(address);
     return address;

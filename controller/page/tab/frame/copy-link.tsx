@@ -1,5 +1,6 @@
 /** The address of what is shown, and the button that copies it. */
 
+import { withToken } from "../../access/token-path.ts";
 import { type Address, formatAddress, usualAddress } from "../address.ts";
 import { CopyButton } from "../copy-button.tsx";
 import type { Embedded } from "../embedded.ts";
@@ -34,7 +35,7 @@ export function CopyLink({ hashOf }: { readonly hashOf: () => string | null }) {
   if (location.protocol === "about:") return null;
   const link = (): string | null => {
     const hash = hashOf();
-    return hash === null ? null : new URL(hash, location.href).href;
+    return hash === null ? null : withToken(new URL(hash, location.href).href, null);
   };
   return <CopyButton label="Copy link" textOf={link} />;
 }
