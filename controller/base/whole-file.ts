@@ -3,8 +3,11 @@
 import {
   chownSync,
   closeSync,
+  constants,
+  copyFileSync,
   fsyncSync,
   linkSync,
+  lstatSync,
   openSync,
   renameSync,
   rmSync,
@@ -13,6 +16,8 @@ import {
 } from "node:fs";
 import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { errorCode } from "../../device/errors.ts";
+
+type Content = string | Uint8Array;
 
 /** The errors of `link` on file systems without hard links, such as FAT and the shared folders of virtual machines. */
 const withoutLinks = ["EPERM", "ENOTSUP", "ENOSYS", "EISDIR"];
@@ -40,8 +45,18 @@ export function publishNew(unfinished: string, path: string, mode: number): void
 }
 
 /** Creates or replaces a file. A process that has opened the old one still reads all of that. */
-export function replaceFile(path: string, text: string, mode = 0o666, flushes = true): void {
+export function replaceFile(path: string, text: Content, mode = 0o666, flushes = true): void {
   writeBeside(path, text, mode, (unfinished) => retryWhileBusySync(() => renameSync(unfinished, path)), flushes);
+}
+
+/** Copies a file to the first free name of `NAME.~1~`, `NAME.~2~` and so on, as `cp --backup` does. Returns that path. */
+export function keepCopy(path: string): string {
+  for (let number = 1; ; number += 1) {
+    const copy = `${path}.~${number}~`;
+    if (lstatSync(copy, { throwIfNoEntry: false }) !== undefined) continue;
+    copyFileSync(path, copy, constants.COPYFILE_EXCL);
+    return copy;
+  }
 }
 
 /** Gives files that root has written to the owner of a folder, or to the user of `sudo` if the folder is root's, like `/tmp`. */
@@ -63,7 +78,7 @@ export function unfinishedPath(path: string): string {
 }
 
 /** Writes and flushes a temporary file, which `publish` gives its final name. */
-function writeBeside(path: string, text: string, mode: number, publish: (name: string) => void, flushes = true): void {
+function writeBeside(path: string, text: Content, mode: number, publish: (name: string) => void, flushes = true): void {
   const unfinished = unfinishedPath(path);
   // A killed process may have had the same id, as is usual in containers.
   retryWhileBusySync(() => rmSync(unfinished, { force: true }));

@@ -1,6 +1,8 @@
-import { readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { hash } from "node:crypto";
+import { existsSync, mkdirSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
+import { entriesIn } from "../base/file-system.ts";
 import { createTestShell } from "../base/shell.fixture.ts";
 
 const shell = createTestShell();
@@ -116,6 +118,51 @@ describe("adrift open", () => {
   ])("given %s, then the error says what to give", async (_, args, message) => {
     const { status, err } = await adrift(["open", ...args]);
     expect([status, err]).toEqual([64, expect.stringContaining(message)]);
+  });
+});
+
+describe("adrift open --export into a folder with files", () => {
+  const exportTo = (name: string) => adrift(["open", "--export", name]);
+  const hashesIn = (name: string) =>
+    Array.from(entriesIn(join(folder, name)))
+      .filter(({ stats }) => stats.isFile())
+      .map(({ path }) => [path, hash("sha256", readFileSync(path))]);
+  /** Releases up to 0.7.0 wrote no list of their files. */
+  const exportWithoutList = async (name: string) => {
+    await exportTo(name);
+    rmSync(join(folder, name, ".adrift-export"));
+  };
+
+  it.each([
+    ["a home page", "index.html", (name: string) => mkdirSync(join(folder, name))],
+    ["a file added to an export", "experiments/mine.yaml", exportTo],
+    ["a file replaced in an export", "page.css", exportTo],
+    ["a file added to an export without a list", "notes.html", exportWithoutList],
+    ["a home page in an export without a list", "index.html", exportWithoutList],
+  ])("given %s, then it names that file, and changes nothing", async (name, file, prepare) => {
+    await prepare(name);
+    writeFileSync(join(folder, name, file), "mine");
+    const before = hashesIn(name);
+    expect(await exportTo(name)).toMatchObject({ status: 64, err: expect.stringContaining(join(name, file)) });
+    expect(hashesIn(name)).toEqual(before);
+  });
+
+  it("given an earlier export in a Git repository, then it replaces that", async () => {
+    await adrift(["open", "--bench", "three-boards", "--export", "again"]);
+    mkdirSync(join(folder, "again/.git"));
+    writeFileSync(join(folder, "again/.git/HEAD"), "ref: refs/heads/main");
+    expect(await exportTo("again")).toMatchObject({ status: 0, err: "" });
+    expect(dataIn("again", "opened")).toBe(null);
+    expect(existsSync(join(folder, "again/.git/HEAD"))).toBe(true);
+  });
+
+  it("given an export without a list, then it replaces that, and keeps a copy with any edits", async () => {
+    await exportWithoutList("older");
+    writeFileSync(join(folder, "older/page.css"), "mine");
+    const { status, err } = await exportTo("older");
+    const [, copy = ""] = /is in (.+)\. Delete/.exec(err) ?? [];
+    expect([status, readFileSync(join(copy, "page.css"), "utf8")]).toEqual([0, "mine"]);
+    expect(await exportTo("older")).toMatchObject({ status: 0, err: "" });
   });
 });
 

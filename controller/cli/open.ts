@@ -9,8 +9,9 @@ import { enterNamespace } from "../bench/netns/namespace.ts";
 import { clientOfCopy } from "../bench/running/client-copy.ts";
 import { hasRack, readRack } from "../bench/running/find-rack.ts";
 import { withTypeService } from "../page/type-service-file.ts";
+import { exportSite } from "../runs/serve/export-site.ts";
 import { serveLiveBench } from "../runs/serve/live-bench.ts";
-import { exportSite, siteOf } from "../runs/serve/site.ts";
+import { siteOf } from "../runs/serve/site.ts";
 import { serveWatchedRack } from "../runs/serve/watched-rack.ts";
 import { announce, serveUntilInterrupted } from "./serve.ts";
 
@@ -37,7 +38,7 @@ export async function open(shell: Shell, runs: readonly string[], options: OpenO
     shell.err.write("This page has the course and the simulator. For the rack of this folder, add --bench rack.\n");
   if (options.export === undefined) await serveUntilInterrupted(shell, site, options);
   else {
-    exportSite(await withTypeService(site), shell.folder, options.export);
+    await exportSite(await withTypeService(site), shell, options.export);
     shell.out.write(`The page is in ${options.export}: any web server can serve that folder.\n`);
   }
   return exitStatus.done;

@@ -1,9 +1,7 @@
 /** The page for stored runs, or for a new simulated one. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
-import { dirname, join, resolve } from "node:path";
 import { parseBench } from "../../../hardware/bench.ts";
-import { type BenchChoice, findBench, unwritable } from "../../base/named-files.ts";
+import { type BenchChoice, findBench } from "../../base/named-files.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import type { OpenedRun } from "../../page/film/opened.ts";
 import { readFreeExperiment, readSite, type Site } from "../../page/site.ts";
@@ -61,18 +59,4 @@ function newRunOn({ bench: given }: BenchChoice, { folder }: Shell): OpenedRun |
   const { name, text } = findBench(given, folder);
   const run = { bench: parseBench(text, name), experiment: readFreeExperiment(), seed: 1, mutant: null, acts: [] };
   return { kind: "simulated", run, fingerprint: null };
-}
-
-/** Writes the page into the folder `given`, relative to `base`. */
-export function exportSite(site: Site, base: string, given: string): void {
-  const path = resolve(base, given);
-  try {
-    for (const [name, { content }] of site) {
-      const file = join(path, name);
-      mkdirSync(dirname(file), { recursive: true });
-      writeFileSync(file, content);
-    }
-  } catch (error) {
-    throw unwritable(given, error);
-  }
 }
