@@ -38,7 +38,7 @@ describe.skipIf(lacks("parallel", "jq"))("with GNU parallel", () => {
     expect(withoutSpeed(type(`${merge} --json`))).toBe(withoutSpeed(type("npx adrift fuzz --seeds 16 --json")));
   });
 
-  test("the joined grades are those of one machine", () => {
+  test.skipIf(lacks("root", "unshare"))("the joined grades are those of one machine", () => {
     const type = openTerminal();
     for (const state of ["answer", "start"]) {
       type(

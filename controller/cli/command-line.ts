@@ -254,7 +254,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     )
     .option("--grade <folders...>", "grade the labs in these folders, zip archives or files of saved work")
     .option("--csv <file>", "with --grade, also write the results for a spreadsheet")
-    .option("--yes", "with --grade, do not ask before running submissions that cannot be sandboxed")
+    .option("--yes", "with --grade, run submissions even where they cannot be sandboxed, without asking")
     .option(
       "--bench <bench>",
       "for labs 19 and 23: run your program under network partitions on local, netns, rack or rack:FILE",

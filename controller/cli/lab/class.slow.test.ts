@@ -20,6 +20,7 @@ test("given bad entries among those of a class, then each is reported, and all o
   ];
   const { status, out, err } = await adrift([
     "lab",
+    "--yes",
     "--csv",
     "grades.csv",
     "--grade",
@@ -46,8 +47,8 @@ test("the results tell a failed lab from a missing one, and name the version tha
     [`${moodle("d_4")}/`]: "",
     [`${moodle("e_5")}/labs.rar`]: "Rar!",
   };
-  await adrift(["lab", "--csv", "results.csv", "--grade", write("results.zip", zipOf(files))]);
-  expect(readFileSync(join(folder, "results.csv"), "utf8").trim().split("\r\n")).toEqual([
+  await adrift(["lab", "--yes", "--csv", "grades.csv", "--grade", write("results.zip", zipOf(files))]);
+  expect(readFileSync(join(folder, "grades.csv"), "utf8").trim().split("\r\n")).toEqual([
     "name,passed,lab 8,source,problem,id,notes,result 8,checks 8,reason 8",
     expect.stringMatching(
       /^"a",1,passed,.*,1,"Lab 8 is there 2 times.*lease.ts.( Graded without confinement.)?",passed,(\d) of \2,""$/,
@@ -59,6 +60,16 @@ test("the results tell a failed lab from a missing one, and name the version tha
   ]);
 });
 
+test.each(["student,mark\nada,A\n", "name,passed,lab 8,my comment\r\nada,1,passed,good\r\n"])(
+  "given a teacher's own table %j for --csv, then nothing is graded, and it stays",
+  async (table) => {
+    write(`a/${program}`, answer);
+    const { status, err } = await adrift(["lab", "--yes", "--csv", write("own.csv", table), "--grade", "a"]);
+    expect([status, err]).toEqual([64, expect.stringContaining("would overwrite own.csv")]);
+    expect(readFileSync(join(folder, "own.csv"), "utf8")).toBe(table);
+  },
+);
+
 test("given a mistake that only a longer search finds, then the usual grading passes it, and the longer one names its search", async () => {
   write(`longer/right/${program}`, answer);
   write(
@@ -66,7 +77,7 @@ test("given a mistake that only a longer search finds, then the usual grading pa
     answer.replace("  return", "  if (electionTimeout === 1661) return Infinity;\n  return"),
   );
   const gradeWith = async (...options: readonly string[]) => {
-    const { out } = await adrift(["lab", "--json", ...options, "--grade", "longer/right", "longer/rare"]);
+    const { out } = await adrift(["lab", "--yes", "--json", ...options, "--grade", "longer/right", "longer/rare"]);
     const { isLongerSearch, learners } = JSON.parse(out);
     return [isLongerSearch, ...learners.map(({ labs }: Graded) => labs[0]?.text)];
   };

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { messageOf } from "../../../device/errors.ts";
 import { printable } from "../../../device/printable.ts";
-import { removePath } from "../../base/file-system.ts";
+import { orElse, readBytes, removePath } from "../../base/file-system.ts";
 import { type Paint, painter } from "../../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
 import type { GradingOptions } from "../../course/grader/grader-setup.ts";
@@ -13,7 +13,7 @@ import type { Graded } from "../../course/grader/grades.ts";
 import { findSubmissions } from "../../course/grader/submissions.ts";
 import { judgeSubmissions } from "../../course/grader/verdicts.ts";
 import { readLabs } from "../../course/lab-folders.ts";
-import { csvOf } from "./csv.ts";
+import { csvOf, isCsvOfGrades } from "./csv.ts";
 
 type ClassOptions = GradingOptions & { readonly json?: true; readonly csv?: string };
 
@@ -70,8 +70,15 @@ function textOf({ name, id, labs, problem, notes }: Graded, position: string, pa
 function writeCsv({ folder }: Shell, file: string, learners: readonly Graded[] | null): void {
   // `--csv class/*` would overwrite a learner's work.
   if (!/\.csv$/i.test(file)) throw new UserError(`The file of --csv must end with .csv, and "${file}" does not.`);
+  const path = resolve(folder, file);
+  const start = orElse(() => readBytes(path, 0, 4_096).toString(), "");
+  if (start !== "" && !isCsvOfGrades(start)) {
+    throw new UserError(
+      `--csv would overwrite ${file}, which has other content than Adrift's grades. Name another file.`,
+    );
+  }
   try {
-    writeFileSync(resolve(folder, file), learners === null ? "" : csvOf(learners), {
+    writeFileSync(path, learners === null ? "" : csvOf(learners), {
       flag: learners === null ? "a" : "w",
     });
   } catch (error) {

@@ -32,6 +32,11 @@ export function csvOf(learners: readonly Graded[]): string {
   return `\ufeff${[head, ...rows].map((row) => `${row.join(",")}\r\n`).join("")}`;
 }
 
+/** Whether a text begins with the head of `csvOf`, without columns that a teacher has added. */
+export function isCsvOfGrades(text: string): boolean {
+  return /^\ufeff?name,passed(?:,(?:source|problem|id|notes|(?:lab|result|checks|reason) \d+))*\r?\n/.test(text);
+}
+
 /** What a spreadsheet may take for a formula, a number, a truth value or a date such as `May 5`. */
 const convertible = /^(?:\P{L}|(?:true|false)\s*$|(?:jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec)\p{L}*\W*\d)/iu;
 

@@ -33,7 +33,7 @@ describe.skipIf(lacks("python3"))("lab 19 in Python", () => {
 
   test("given the start, then a teacher sees the same failure", async () => {
     await gradeOf(start);
-    expect((await adrift(["lab", "--grade", "."])).out).toContain("Your own Raft: elect:");
+    expect((await adrift(["lab", "--yes", "--grade", "."])).out).toContain("Your own Raft: elect:");
   });
 
   test("given the answer to lab 23, then a node that installs a snapshot has its store and its sessions", async () => {

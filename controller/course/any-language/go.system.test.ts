@@ -221,7 +221,7 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
       mkdirSync(join(handedIn, name));
       writeFileSync(join(handedIn, name, "raft.go"), source);
     }
-    const { out } = await adrift(["lab", "--grade", handedIn, "--json"]);
+    const { out } = await adrift(["lab", "--yes", "--grade", handedIn, "--json"]);
     expect(out).toContain("data race");
     expect(out).toContain("does not compile");
     expect(out).not.toContain("#error");

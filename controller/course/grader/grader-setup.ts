@@ -19,7 +19,7 @@ import type { Submission } from "./submissions.ts";
 /** `seed` asks for a longer search. With `yes`, submissions run without a question where they cannot be confined. */
 export type GradingOptions = { readonly seed?: number; readonly yes?: true };
 
-/** Bundles the judge into `scratch`, and probes Go and the sandbox. @throws {UserError} if the user declines to grade without it */
+/** Bundles the judge into `scratch`, and probes Go and the sandbox. @throws {UserError} without a sandbox, unless the user agrees */
 export async function prepareGrading(
   shell: Shell,
   labs: Submission["labs"],
@@ -55,9 +55,10 @@ export async function prepareGrading(
   return { seed: seed ?? null, judgeFile, python, view: unconfined === null ? { shown, hidden } : null };
 }
 
-/** Asks only in a terminal: a script gets the warning, and continues. */
+/** Asks in a terminal. @throws {UserError} unless the user agrees, and so always in a script */
 async function confirmUnconfined({ input, err }: Shell): Promise<void> {
-  if (!(input instanceof ReadStream && err.isTerminal)) return;
+  if (!(input instanceof ReadStream && err.isTerminal))
+    throw new UserError("Nothing was graded. To grade without confinement, add --yes.");
   // The command handles Ctrl-C itself, so that alone would not end the wait.
   const cancel = () => input.destroy();
   process.once("SIGINT", cancel);

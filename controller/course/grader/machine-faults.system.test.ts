@@ -50,7 +50,7 @@ function start([file = "", ...args]: readonly string[]) {
 }
 
 async function grade(launcher: readonly string[], ...given: readonly string[]) {
-  const child = start([...launcher, ...adrift, "lab", "--json", "--csv", "grades.csv", "--grade", ...given]);
+  const child = start([...launcher, ...adrift, "lab", "--yes", "--json", "--csv", "grades.csv", "--grade", ...given]);
   const [out, err, [status]] = await Promise.all([text(child.stdout), text(child.stderr), once(child, "close")]);
   const learners: readonly Graded[] = JSON.parse(out).learners;
   const results = learners.flatMap(({ labs }) => labs.map(({ result, reason }) => `${result}: ${reason}`));
@@ -130,6 +130,16 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
     ]);
     const { results } = await grade(["env", `LD_LIBRARY_PATH=${libraries}`], learner);
     expect(results).toEqual([expect.stringContaining("[ 'libgcc_s.so.1' ]")]);
+  });
+
+  test("without a sandbox, a script runs no submission, whatever its input", async () => {
+    const mark = write("mark", "");
+    const learner = handIn("script", ["sh", "-c", 'echo ran >"$0"', mark]);
+    const child = start([...withoutNamespaces, ...adrift, "lab", "--grade", learner]);
+    child.stdin.end("y\n");
+    const [err, [status]] = await Promise.all([text(child.stderr), once(child, "close")]);
+    expect([status, err]).toEqual([64, expect.stringContaining("To grade without confinement, add --yes.")]);
+    expect(readFileSync(mark, "utf8")).toBe("");
   });
 
   test.each([

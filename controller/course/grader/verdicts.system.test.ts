@@ -24,7 +24,7 @@ function pathOf(learner: string, file = join(lab.name, lab.file)): string {
 }
 
 async function reasonsOf(...learners: readonly string[]) {
-  const { out } = await adrift(["lab", "--json", "--grade", ...learners]);
+  const { out } = await adrift(["lab", "--yes", "--json", "--grade", ...learners]);
   return JSON.parse(out).learners.map(({ labs }: { labs: readonly Verdict[] }) => labs[0]?.reason);
 }
 
