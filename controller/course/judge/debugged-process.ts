@@ -1,7 +1,7 @@
 /** The process that replays a failing run for a debugger. It has no watchdog: the user may pause for an hour. */
 
 import { readFileSync } from "node:fs";
-import { open, Session, waitForDebugger } from "node:inspector";
+import { url as inspectorUrl, open, Session, waitForDebugger } from "node:inspector";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { joinParent } from "../../base/child/parent.mjs";
@@ -11,7 +11,7 @@ import { type Position, positionOf, scriptName } from "../script/places.ts";
 import { sourceOf } from "./border.ts";
 import type { DebuggedCase } from "./debugged-run.ts";
 
-const send = joinParent<"ready">();
+const send = joinParent<string>();
 
 process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   const { code, map } = bundle;
@@ -20,7 +20,7 @@ process.once("message", ({ bundle, folder, failure, places }: DebuggedCase) => {
   const lines = places.map((place) => positionOf(map, place)).filter((position) => position !== null);
   stopAt(url, lines.length > 0 ? lines : beginningsOf(learner, code));
   open(undefined, "127.0.0.1");
-  send("ready");
+  send(inspectorUrl() ?? "");
   waitForDebugger();
   const { repeat, runAgain = repeat } = allChecks[failure.check];
   try {

@@ -25,8 +25,7 @@ afterAll(() => {
 
 /** Attaches a debugger. Returns the learner's line at which the run stops, with its file's path. */
 async function stopIn(address: string): Promise<string | null> {
-  const [target] = (await (await fetch(`http://${address}/json/list`)).json()) as { webSocketDebuggerUrl: string }[];
-  const socket = new WebSocket(target?.webSocketDebuggerUrl ?? "");
+  const socket = new WebSocket(address);
   const maps = new Map<string, string>();
   return await new Promise((resolve, reject) => {
     socket.on("error", reject);
@@ -46,8 +45,12 @@ async function stopIn(address: string): Promise<string | null> {
   });
 }
 
+function listTargets(address: string): Promise<Response> {
+  return fetch(`http://${new URL(address).host}/json/list`);
+}
+
 async function isOpen(address: string): Promise<boolean> {
-  return await fetch(`http://${address}/json/list`).then(
+  return await listTargets(address).then(
     () => true,
     () => false,
   );
@@ -65,8 +68,10 @@ test.each([
     await expect.poll(text).toContain("d: stop here in the debugger");
     press("d");
     await expect.poll(text).toContain("waits for a debugger");
-    const [address = ""] = /127\.0\.0\.1:\d+/.exec(text()) ?? [];
-    expect(address).not.toBe("127.0.0.1:9229");
+    const [address = ""] = /ws:\S+/.exec(text()) ?? [];
+    expect(new URL(address).port).not.toBe("9229");
+    // Another user of the machine could ask the same.
+    expect((await listTargets(address)).status).toBe(404);
 
     const [, url = "", place = ""] = /^(.*):(\d+)$/.exec((await stopIn(address)) ?? "") ?? [];
     expect(fileURLToPath(url)).toBe(join(workspace.path, file));

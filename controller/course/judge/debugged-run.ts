@@ -2,6 +2,7 @@
 
 import { Child } from "../../base/child/child.ts";
 import { portsFrom } from "../../base/ports.ts";
+import { UserError } from "../../base/shell.ts";
 import type { EarlierFailure } from "../grade.ts";
 import type { Bundle } from "../script/learner.ts";
 import { startProcess } from "./processes.ts";
@@ -16,19 +17,20 @@ export type DebuggedCase = {
   readonly places: readonly string[];
 };
 
-/** A run that waits for a debugger at `address`, and then stops at the learner's lines. `child` also ends while it is paused. */
-export type DebuggedRun = { readonly address: string; readonly child: Child<DebuggedCase, "ready"> };
+/** A run that waits for a debugger at the secret WebSocket `address`, and then stops at the learner's lines. `child` also ends while it is paused. */
+export type DebuggedRun = { readonly address: string; readonly child: Child<DebuggedCase, string> };
 
-/** Node's default inspector port, which debuggers try first. */
+/** Node's default inspector port. */
 const usualPort = 9_229;
 
 /** Resolves when a debugger can attach. */
 export async function startDebuggedRun(given: DebuggedCase): Promise<DebuggedRun> {
   const port = await portsFrom(usualPort)();
-  // Editors read the port from the command line. The process opens it when it is ready.
-  const started = startProcess("debugged-process", [`--inspect-port=${port}`]);
-  const child = new Child<DebuggedCase, "ready">(started, { hasOwnGroup: true });
+  // By default, the port hands its address to any user of the machine, who can then run code in this process.
+  const started = startProcess("debugged-process", [`--inspect-port=${port}`, "--inspect-publish-uid=stderr"]);
+  const child = new Child<DebuggedCase, string>(started, { hasOwnGroup: true });
   child.send(given);
-  await child.receive();
-  return { address: `127.0.0.1:${port}`, child };
+  const address = await child.receive();
+  if (address === null) throw new UserError("The run for the debugger could not start. Start the lab again.");
+  return { address, child };
 }

@@ -102,10 +102,11 @@ export function stepCodeText({ title, text, code }: Instruction, { paint, column
 /** How to attach a debugger to a run that stops at `places`, such as `tell.ts:12`. */
 export function debuggerText(address: string, places: readonly string[], { columns }: Page): string {
   const stops = places.length > 0 ? `at ${listed(places)}` : "where your functions begin";
-  return paragraphs(
-    `The failing run waits for a debugger at ${address}, and stops ${stops}. ` +
-      `Attach VS Code ("Debug: Attach to Node Process") or Chrome (chrome://inspect).`,
-    columns,
+  const inChrome = address.replace("ws://", "devtools://devtools/bundled/js_app.html?v8only=true&ws=");
+  // Addresses are not wrapped, so that they can be copied.
+  return (
+    paragraphs(`The failing run waits for a debugger, and stops ${stops}.`, columns) +
+    `Paste this into Chrome's address bar:\n  ${inChrome}\nOr attach VS Code to this "websocketAddress":\n  ${address}\n`
   );
 }
 
