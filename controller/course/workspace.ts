@@ -1,6 +1,6 @@
 /** A learner's folder for one lab: `my-labs/14-tell-everybody/`. */
 
-import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, lstatSync, mkdirSync, readdirSync, rmSync } from "node:fs";
 import { basename, dirname, join, relative, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { z } from "zod";
@@ -22,6 +22,7 @@ import { CodeFile, readText } from "./work/code-file.ts";
 import { filesOf, followProgram } from "./work/continued-work.ts";
 import { withLinksFrom } from "./work/page-links.ts";
 import { isEarlierStart } from "./work/starting-code.ts";
+import { supplyFile } from "./work/supplied-file.ts";
 
 export { labsFolderName } from "./own-files.ts";
 
@@ -52,9 +53,9 @@ export class Workspace implements Desk {
     for (const file of this.#startingFiles) copyIfMissing(continued?.get(basename(file)) ?? file, this.path);
     const pages = readdirSync(path).filter((name) => name.endsWith(".md"));
     for (const page of pages)
-      refresh(join(this.path, page), withLinksFrom(this.path, readProgram(this.#lab, page), this.#lab));
+      supplyFile(join(this.path, page), withLinksFrom(this.path, readProgram(this.#lab, page), this.#lab));
     if (!existsSync(join(this.path, files.answers))) this.predict(null);
-    refresh(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
+    supplyFile(join(this.path, "..", "tsconfig.json"), editorSettings(dirname(this.path)));
   }
 
   /** Whether the learner's command is the lab's file in Go, which Adrift builds. */
@@ -229,7 +230,7 @@ export class Workspace implements Desk {
     const names = all.filter((name) => this.isInGo || !name.endsWith(".go"));
     mkdirSync(path, { recursive: true });
     if (this.isInGo) copyIfMissing(this.#goLibrary, path);
-    for (const name of names) writeFileSync(join(path, name), readProgram(this.#lab, `${from}/${name}`));
+    for (const name of names) supplyFile(join(path, name), readProgram(this.#lab, `${from}/${name}`));
     for (const file of this.#libraries) copyIfMissing(file, path);
     return relative(folder, join(path, names.find((name) => this.command?.includes(name)) ?? this.#lab.file));
   }
@@ -266,11 +267,6 @@ export class Workspace implements Desk {
 function copyIfMissing(file: string, folder: string): void {
   const copy = join(folder, basename(file));
   if (lstatSync(copy, { throwIfNoEntry: false }) === undefined) copyFileSync(file, copy);
-}
-
-/** Writes one of Adrift's own files. A link in its place is replaced, not followed. */
-function refresh(path: string, text: string): void {
-  if (readText(path) !== text) replaceFile(path, text);
 }
 
 /** Lets editors find the types that labs import, which are in this checkout or in the installed package. */

@@ -5,11 +5,12 @@ import { dirname, join } from "node:path";
 import { z } from "zod";
 import { messageOf } from "../../device/errors.ts";
 import { orElse } from "../base/file-system.ts";
-import { leaveToOwner, replaceFile } from "../base/whole-file.ts";
+import { leaveToOwner } from "../base/whole-file.ts";
 import { labSchema } from "../course/lab.ts";
 import { readLabs } from "../course/lab-folders.ts";
 import { readFinishedSteps, stepsFile } from "../course/syllabus/read-progress.ts";
 import { readText } from "../course/work/code-file.ts";
+import { supplyFile } from "../course/work/supplied-file.ts";
 import { reasons, type Version } from "../course/work/versions.ts";
 import { editorSettings, labsFolderName, Workspace } from "../course/workspace.ts";
 import { type FolderWork, finished, isLab, type StepWork } from "./labs/store/step-work.ts";
@@ -87,7 +88,7 @@ export class LabsFolder {
     const path = join(this.#path, "tsconfig.json");
     this.#refuseLinks(path);
     if (!readText(path)?.includes("/labs/types.")) return;
-    replaceFile(path, editorSettings(this.#path));
+    supplyFile(path, editorSettings(this.#path));
     this.#leaveToOwner([this.#path]);
   }
 

@@ -39,7 +39,7 @@ test.each([
 });
 
 test.each([
-  ["right.edn", "which is no XML"],
+  ["right.edn", "which is not an earlier report"],
   ["right.edn/report.xml", "cannot write"],
 ])("given --junit %s, then the command refuses, and the history stays", async (file, reason) => {
   expect(await adrift(["check", "--junit", file, "wrong.edn"])).toMatchObject({
@@ -47,6 +47,12 @@ test.each([
     err: expect.stringContaining(reason),
   });
   expect(readFileSync(join(folder, "right.edn"), "utf8")).toBe(files["right.edn"]);
+});
+
+test("given XML that is no report, then --junit leaves it as it is", async () => {
+  writeFileSync(join(folder, "pom.xml"), "<project/>");
+  expect(await adrift(["check", "--junit", "pom.xml", "wrong.edn"])).toMatchObject({ status: 64 });
+  expect(readFileSync(join(folder, "pom.xml"), "utf8")).toBe("<project/>");
 });
 
 test("each run is a suite, and no two tests of different commands or runs have the same name", async () => {

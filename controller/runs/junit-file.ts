@@ -31,9 +31,10 @@ export class JunitFile {
   private constructor(path: string) {
     this.#path = path;
     // With "--junit a.edn b.edn", the first history would be lost.
-    if (orElse(() => statSync(path).isFile() && /^\s*[^<\s]/.test(readBytes(path, 0, 4_096).toString()), false)) {
+    const start = orElse(() => (statSync(path).isFile() ? readBytes(path, 0, 4_096).toString().trim() : ""), "");
+    if (start !== "" && !start.includes('<testsuites name="adrift"')) {
       throw new UserError(
-        `--junit would overwrite ${path}, which is no XML. Give it a file of its own, as in --junit report.xml.`,
+        `--junit would overwrite ${path}, which is not an earlier report of Adrift. Give it a file of its own, as in --junit report.xml.`,
       );
     }
     this.write();

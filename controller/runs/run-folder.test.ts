@@ -1,5 +1,14 @@
-import { existsSync, readdirSync, readFileSync, realpathSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
-import { basename, join } from "node:path";
+import {
+  existsSync,
+  mkdirSync,
+  readdirSync,
+  readFileSync,
+  realpathSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { basename, dirname, join } from "node:path";
 import { beforeEach, describe, expect, it } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
 import { unfinishedPath } from "../base/whole-file.ts";
@@ -113,6 +122,13 @@ describe("the folder of a run", () => {
     rmSync(join(base, "runs/latest"));
     writeFileSync(join(base, "runs/latest"), `${basename(path)}\n`);
     expect(readRunFolder("latest", base).path).toBe(path);
+  });
+
+  it.each(["runs/latest", "runs/latest/weights.bin"])("given another tool's %s, then it stays", (name) => {
+    mkdirSync(dirname(join(base, name)), { recursive: true });
+    writeFileSync(join(base, name), "mine");
+    store();
+    expect(readFileSync(join(base, name), "utf8")).toBe("mine");
   });
 
   it("given a record without a kind of bench, then the run was simulated", () => {

@@ -7,8 +7,11 @@
 import {
   closeSync,
   existsSync,
+  lstatSync,
   mkdirSync,
   openSync,
+  readFileSync,
+  readlinkSync,
   renameSync,
   rmSync,
   symlinkSync,
@@ -193,6 +196,7 @@ export const latestName = "latest";
 /** Points `latest` to this run, with a symbolic link or, where links are not allowed, a file with its name. */
 function pointToLatest(runs: string, path: string): void {
   const latest = join(runs, latestName);
+  if (!isFreeOrRun(latest)) return;
   // Renaming replaces the old link in one step, also while another command does the same.
   const next = join(path, latestName);
   try {
@@ -210,6 +214,15 @@ function pointToLatest(runs: string, path: string): void {
       renameSync(next, latest);
     });
   }
+}
+
+/** Other tools also keep a `runs/latest`, which must stay. */
+function isFreeOrRun(latest: string): boolean {
+  const stats = lstatSync(latest, { throwIfNoEntry: false });
+  if (stats === undefined) return true;
+  if (stats.isDirectory()) return [runFiles.record, runFiles.verdict].every((name) => existsSync(join(latest, name)));
+  const name = orElse(() => (stats.isFile() ? readFileSync(latest, "utf8") : basename(readlinkSync(latest))), "");
+  return /^\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-/.test(name);
 }
 
 /**

@@ -1,4 +1,4 @@
-import { readFileSync } from "node:fs";
+import { appendFileSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import { freePort } from "../../../device/mqtt/free-port.fixture.ts";
@@ -68,6 +68,17 @@ describe("adrift broker", () => {
     expect(readFileSync(join(folder, "broker.acl"), "utf8")).toContain("pattern write adrift/");
     expect(out).toMatch(/Start it with: mosquitto -c .*broker\.conf\n.* read its keys and .*broker\.acl/);
     expect(status).toBe(0);
+  });
+
+  test("given --write and a configuration that the operator has edited, then a copy of it is kept", async () => {
+    const write = () => shell.adrift(["broker", "--mosquitto", "--write", "edited"]);
+    const path = join(shell.folder, "edited/broker.conf");
+    await write();
+    expect((await write()).err).toBe("");
+    appendFileSync(path, "log_dest syslog\n");
+
+    expect((await write()).err).toContain("broker.conf.~1~");
+    expect(readFileSync(`${path}.~1~`, "utf8")).toContain("log_dest syslog");
   });
 
   test("given --print without --mosquitto, then the error asks for --mosquitto", async () => {

@@ -1,6 +1,6 @@
 /** `adrift broker`: runs one broker of a bench, or writes the configuration with which Mosquitto replaces it. */
 
-import { mkdirSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import type { RunningBroker } from "../../../device/broker/broker.ts";
 import { startBroker } from "../../../device/broker/embedded-broker.ts";
@@ -14,6 +14,7 @@ import { commandText } from "../../base/command-text.ts";
 import { untilInterrupted } from "../../base/interruption.ts";
 import { findBenchHere, unwritable } from "../../base/named-files.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/shell.ts";
+import { keepCopy } from "../../base/whole-file.ts";
 
 /** The options of `adrift broker`. */
 export type BrokerOptions = {
@@ -112,8 +113,8 @@ function writeMosquittoFiles(shell: Shell, options: BrokerOptions, bench: Bench,
   }
   try {
     mkdirSync(folder, { recursive: true });
-    writeFileSync(configurationFile, files.configuration);
-    if (files.rules !== null) writeFileSync(rulesFile, files.rules, { mode: 0o600 });
+    writeKeepingEarlier(shell, configurationFile, files.configuration, 0o666);
+    if (files.rules !== null) writeKeepingEarlier(shell, rulesFile, files.rules, 0o600);
   } catch (error) {
     throw unwritable(options.write, error);
   }
@@ -122,6 +123,13 @@ function writeMosquittoFiles(shell: Shell, options: BrokerOptions, bench: Bench,
   shell.out.write(
     `Mosquitto must be able to read its keys and ${rulesFile}: if root starts it, it runs as the user mosquitto.\n`,
   );
+}
+
+/** An earlier file may have the operator's edits, so a copy is kept. Writing in place keeps the owner, whom Mosquitto needs. */
+function writeKeepingEarlier({ err }: Shell, path: string, text: string, mode: number): void {
+  if (existsSync(path) && readFileSync(path, "utf8") !== text)
+    err.write(`The earlier ${path} is now ${keepCopy(path)}.\n`);
+  writeFileSync(path, text, { mode });
 }
 
 /** Debian's folder for Mosquitto's configuration. */
