@@ -37,7 +37,7 @@ run_since() {
     exit 64
   fi
   install_dependencies
-  if ! npx tsx scripts/gate/since.ts "$commit" >"$scratch/selected"; then
+  if ! npx --no-install tsx scripts/gate/since.ts "$commit" >"$scratch/selected"; then
     note "The whole gate runs."
     run_parts "${gate[@]}"
     return
@@ -63,7 +63,7 @@ run_part() {
     quick) tests npm test -- ;;
     slow) tests npm run test:slow -- "${files[@]}" ;;
     demo)
-      check npx adrift --help
+      check npx --no-install adrift --help
       check npm start
       ;;
     gate-virtual-time)
@@ -79,7 +79,7 @@ run_part() {
       done
       tests with_child_node "$untested_node" npm run test:system -- plain-node/untested-node
       ;;
-    campaign) check npx adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
+    campaign) check npx --no-install adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
     mutants) check npm run fuzz:seeds ;;
     tester) check npm run servers:measure ;;
     services) check npm run services:measure ;;

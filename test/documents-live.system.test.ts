@@ -54,7 +54,8 @@ class DocumentShell {
     // `npx` finds this project's commands only in a checkout.
     const npx = join(bin, "npx");
     const tsx = join(root, "node_modules/tsx/dist/cli.mjs");
-    const script = `case "$1" in adrift) command="${adrift}" ;; tsx) command="${tsx}" ;; esac
+    const script = `[ "$1" = --no-install ] && shift
+case "$1" in adrift) command="${adrift}" ;; tsx) command="${tsx}" ;; esac
 shift
 exec "${process.execPath}" "$command" "$@"`;
     writeFileSync(npx, `#!/bin/sh\n${script}\n`);

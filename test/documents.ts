@@ -98,11 +98,13 @@ export function liveLinesOf(block: Block): readonly string[] {
     .filter((line) => line.trim() !== "");
 }
 
-/** The `npx adrift` commands of a block, without comments. */
+/** The `npx adrift` commands of a block, without comments and `--no-install`. */
 export function commandsOf(block: Block): readonly string[] {
   if (block.language !== "sh" || isLive(block)) return [];
   const lines = block.text.split("\n").map((line) => line.replace(/\s+#.*$/, ""));
-  return lines.filter((line) => line.startsWith("npx adrift "));
+  return lines
+    .map((line) => line.replace(/^npx --no-install /, "npx "))
+    .filter((line) => line.startsWith("npx adrift "));
 }
 
 /** Commands in running text, except patterns, which contain capitals or brackets. */

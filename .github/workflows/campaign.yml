@@ -27,7 +27,7 @@ jobs:
       - run: npm ci
       - name: This shard of the seeds that follow those of the last run
         run: >-
-          npx adrift fuzz --seeds 40000 --from $((GITHUB_RUN_NUMBER * 40000))
+          npx --no-install adrift fuzz --seeds 40000 --from $((GITHUB_RUN_NUMBER * 40000))
           --shard ${{ matrix.shard }}/${{ strategy.job-total }} --json >shard-${{ matrix.shard }}.json
       - uses: actions/upload-artifact@v7
         if: ${{ !cancelled() }}
@@ -55,7 +55,7 @@ jobs:
         with:
           pattern: shard-*
           merge-multiple: true
-      - run: npx adrift fuzz --merge shard-*.json
+      - run: npx --no-install adrift fuzz --merge shard-*.json
       - uses: actions/upload-artifact@v7
         if: failure()
         with:

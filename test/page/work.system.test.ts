@@ -77,9 +77,10 @@ describe.skipIf(lacksBrowser)("a learner's work", () => {
   });
 
   test("after a restart, an open tab and a bookmark ask for the new address, and continue once it has been opened", async () => {
-    const [folder, page, port] = [temporaryFolder(), await newTab(), await reservePort()];
+    const [folder, page] = [temporaryFolder(), await newTab()];
     const code = () => readFileSync(join(folder, codeFile), "utf8");
-    const first = await startCommand(folder, port);
+    const first = await startCommand(folder, await reservePort());
+    const port = Number(new URL(first.address).port);
     await begin(page, `${first.address}labs.html#14`);
     await first.stop();
     const second = await startCommand(folder, port);

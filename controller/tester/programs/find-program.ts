@@ -19,7 +19,7 @@ const interpreters: { readonly [extension: string]: string } = {
   ".js": "node",
   ".cjs": "node",
   ".mjs": "node",
-  ".ts": "npx tsx",
+  ".ts": "node",
   ".py": "python3",
   ".rb": "ruby",
   ".jar": "java -jar",
