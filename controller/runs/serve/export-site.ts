@@ -1,7 +1,7 @@
 /** `adrift open --export`: writes the page into a folder, and replaces only what an earlier export wrote there. */
 
 import { hash } from "node:crypto";
-import { cpSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { dirname, join, relative, resolve, sep } from "node:path";
 import { entriesIn, orElse, realPath } from "../../base/file-system.ts";
 import { unwritable } from "../../base/named-files.ts";
@@ -75,7 +75,10 @@ async function recognizerWithoutList(folder: string): Promise<(file: ListedFile)
 /** Without a list, a file that the user has edited looks like any other. */
 function keepCopy(folder: string, files: readonly ListedFile[], shell: Shell): void {
   const copy = mkdtempSync(`${folder}-before-`);
-  for (const { name } of files) cpSync(join(folder, name), join(copy, name));
+  for (const { name } of files) {
+    mkdirSync(dirname(join(copy, name)), { recursive: true });
+    copyFileSync(join(folder, name), join(copy, name));
+  }
   shell.err.write(`A copy of the earlier export is in ${copy}. Delete it, unless you had edited its files.\n`);
 }
 
