@@ -41,6 +41,7 @@ export const gate: readonly Group[] = [
       "test/plain-node/sockets",
       "test/plain-node/killed-process",
       "test/plain-node/files",
+      "test/plain-node/overlay",
       "test/plain-node/timers",
       "test/plain-node/untested-node",
     ),

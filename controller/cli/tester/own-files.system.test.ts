@@ -1,11 +1,11 @@
 /** Each node has the project's files for itself, and data that nodes share elsewhere leaves a run without a verdict. */
 
 import { spawnSync } from "node:child_process";
-import { existsSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
-import { temporaryFolder } from "../../../test/folders.fixture.ts";
+import { hashesIn, temporaryFolder } from "../../../test/folders.fixture.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { copyLimits } from "../../tester/world/disk/copies/project-listing.ts";
 
@@ -46,15 +46,22 @@ const inFile = (path: string, write = replacing) => `
   const get = (key) => load()[key];
   const put = (key, value) => { const text = JSON.stringify({ ...load(), [key]: value }); ${write}; };`;
 
-/** A project that has a `db.json`. */
+/** A project that has a `db.json`. Each command must leave it and the folder `elsewhere` as they were, apart from `runs`. */
 function createProject() {
   const { folder, adrift, remove } = createTestShell();
   onTestFinished(remove);
   const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
   write("model.mjs", model);
   write("db.json", '{"seeded":1}');
+  const elsewhere = temporaryFolder();
+  const hashes = () =>
+    Object.entries({ ...hashesIn(folder), ...hashesIn(elsewhere) }).filter(
+      ([path]) => path !== folder && !path.startsWith(join(folder, "runs")),
+    );
   const run = async (words: string) => {
+    const before = hashes();
     const { out, err } = await adrift(words.split(/ +/));
+    expect(hashes()).toEqual(before);
     if (out === "") throw new Error(err);
     return JSON.parse(out);
   };
@@ -64,7 +71,7 @@ function createProject() {
     write("server.cjs", server(store));
     return testCommand(options, "node server.cjs");
   };
-  return { folder, write, run, testCommand, testStore };
+  return { folder, elsewhere, write, run, testCommand, testStore };
 }
 
 const read = (...path: readonly string[]): string => readFileSync(join(...path), "utf8");
@@ -136,40 +143,69 @@ test("a stack trace names the user's file", async () => {
 });
 
 test.each(["", "--real"])("nodes that share a file elsewhere get no verdict %s", async (options) => {
-  const file = join(temporaryFolder(), "shared.json");
+  const { elsewhere, testStore } = createProject();
+  const file = join(elsewhere, "shared.json");
   const store = inFile(JSON.stringify(file), "fs.writeFileSync(file, text)");
-  const { verdict, promises } = await createProject().testStore(store, `--node-count 2 ${options}`);
+  const { verdict, promises } = await testStore(store, `--node-count 2 ${options}`);
   expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(`has read ${file}, which n`)]);
 });
 
-test("a node that finds the data of an earlier run gets no verdict", async () => {
-  const file = join(temporaryFolder(), "old.json");
-  const { verdict, promises } = await createProject().testStore(
-    inFile(JSON.stringify(file)),
-    "--node-count 1 --runs 2",
-  );
-  expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(`n0 keeps data in ${file}`)]);
+test("a file elsewhere survives a node's crashes, and is gone in the next run", async () => {
+  const { elsewhere, testStore } = createProject();
+  const store = inFile(JSON.stringify(join(elsewhere, "old.json")));
+  expect(await testStore(store, "--node-count 1 --nemesis crash --runs 2")).toMatchObject({
+    verdict: "valid",
+    time: "virtual",
+    difference: null,
+  });
+});
+
+test("a script of npm can write to a cache in node_modules", async () => {
+  const { folder, write, testCommand } = createProject();
+  mkdirSync(join(folder, "node_modules"));
+  const prestart = `node -e "fs.mkdirSync('node_modules/.cache')"`;
+  write("package.json", JSON.stringify({ scripts: { prestart, start: "node server.cjs" } }));
+  write("server.cjs", server(`fs.writeFileSync("node_modules/.cache/a", ""); ${inFile('"db.json"')}`));
+  expect(await testCommand("--node-count 1", "npm start")).toMatchObject({ verdict: "valid", time: "virtual" });
+});
+
+test("a change that can go to no copy ends the test with the file's name, at the start or later", async () => {
+  const { elsewhere, testStore } = createProject();
+  const file = join(elsewhere, "large");
+  writeFileSync(file, "");
+  truncateSync(file, 513 << 20);
+  const change = `try { fs.appendFileSync(${JSON.stringify(file)}, "x") } catch {}`;
+  const reason = `n0 was stopped before it could change ${file}.`;
+  const { verdict, promises } = await testStore(`const get = () => 7, put = () => { ${change} };`, "--node-count 1");
+  expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(reason)]);
+  await expect(testStore(change, "--node-count 1")).rejects.toThrow(/n0 was stopped before it could change/);
 });
 
 test("a common log and temporary files of the same name do not prevent a verdict", async () => {
-  const logs = JSON.stringify(join(temporaryFolder(), "logs"));
+  const { elsewhere, testStore } = createProject();
+  const logs = JSON.stringify(join(elsewhere, "logs"));
   const logging = `if (!fs.existsSync(${logs})) fs.mkdirSync(${logs});
     const log = fs.openSync(${logs} + "/all.log", "a+");
     setInterval(() => fs.writeSync(log, fs.statSync(${logs} + "/all.log").isFile() + "\\n"), 100);`;
   const store = logging + inFile('require("node:os").tmpdir() + "/db.json"');
-  expect((await createProject().testStore(store, "--node-count 2")).verdict).toBe("invalid");
+  expect((await testStore(store, "--node-count 2")).verdict).toBe("invalid");
 });
 
 test.skipIf(process.platform === "win32")(
   "a server that keeps no journal gets no verdict if a file beyond the limits of a copy has changed",
   async () => {
-    const { folder, write, testCommand } = createProject();
+    const { folder, adrift, remove } = createTestShell();
+    onTestFinished(remove);
+    const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
+    write("model.mjs", model);
     write("large", "");
     truncateSync(join(folder, "large"), (copyLimits.mib << 20) + 1);
     write("server.cjs", server(`fs.appendFileSync("large", "x"); ${inFile('"db.json"')}`));
     // Without the preload, this stands for a server in another language.
     write("start.sh", `NODE_OPTIONS= exec ${JSON.stringify(process.execPath)} server.cjs`);
-    const { verdict, promises } = await testCommand("--node-count 2", "sh start.sh");
+    const { verdict, promises } = JSON.parse(
+      (await adrift("test --json --model model.mjs --time-limit 2 --node-count 2 -- sh start.sh".split(" "))).out,
+    );
     expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(join(folder, "large"))]);
   },
 );
@@ -178,13 +214,13 @@ const hasPython = spawnSync("python3", ["--version"]).status === 0;
 
 test.runIf(hasPython).each([
   ["its project", "invalid", () => "db.json"],
-  ["another folder", "unknown", () => join(temporaryFolder(), "db.json")],
+  ["another folder", "unknown", (elsewhere: string) => join(elsewhere, "db.json")],
 ])("nodes in Python that store in %s are %s", async (_where, verdict, pathOf) => {
-  const { folder, write, testCommand } = createProject();
+  const { folder, elsewhere, write, testCommand } = createProject();
   write(
     "server.py",
     `import http.server, json, os
-path = ${JSON.stringify(pathOf())}
+path = ${JSON.stringify(pathOf(elsewhere))}
 def load():
     try: return json.load(open(path))
     except (OSError, ValueError): return {}
@@ -238,7 +274,8 @@ test("a power cut does not reach a database in the project", async () => {
 });
 
 test("nodes that share a database elsewhere get no verdict", async () => {
-  const file = join(temporaryFolder(), "shared.db");
-  const { verdict, promises } = await createProject().testStore(inSqlite(inTransaction, file), "--node-count 2");
+  const { elsewhere, testStore } = createProject();
+  const file = join(elsewhere, "shared.db");
+  const { verdict, promises } = await testStore(inSqlite(inTransaction, file), "--node-count 2");
   expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(file)]);
 });

@@ -113,15 +113,17 @@ export async function executeRun(
       throw error;
     });
   const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
-  const { written, bypasses, sharing, outsideChanges } = data.finish(program.keepsTurns ? state : "unknown");
+  const ofRun = (result.bypasses ?? []).map((bypass) => data.withOriginalPath(bypass));
+  const { written, bypasses, sharing, outsideChanges, fileDoubt } = data.finish(program.keepsTurns ? state : "unknown");
   const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
   if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
   return {
     ...result,
     writtenFiles: written,
     outsideChanges,
+    fileDoubt,
     logLines: log.lines,
-    bypasses: [...(result.bypasses ?? []), ...bypasses],
+    bypasses: [...ofRun, ...bypasses],
     ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
   };
 }

@@ -69,6 +69,8 @@ export type RecordedRun = {
   readonly writtenFiles?: readonly WrittenFiles[];
   /** The files outside the nodes' own folders that they have changed. */
   readonly outsideChanges?: readonly string[] | undefined;
+  /** Follows the reason of a broken promise, if a copy of one of the user's files may explain it. */
+  readonly fileDoubt?: string | undefined;
   /** Whether a node was stopped at a file operation, be it by `--nemesis` or by an experiment's `recorded` section. */
   readonly hasFileStops?: true;
   readonly offeredFaults?: readonly AdapterKind[];

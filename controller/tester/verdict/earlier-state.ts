@@ -14,6 +14,8 @@ const advice = "Reset it with --before-each 'COMMAND', or give --before-each tru
 
 /** The same judgement, or `unknown` with the advice to reset the server. */
 export function doubtEarlierState(judged: Judged, result: RecordedRun, workload: Workload): Judged {
+  if (judged.verdict === "invalid" && result.fileDoubt !== undefined)
+    return { name: judged.name, verdict: "unknown", reason: `${judged.reason} ${result.fileDoubt}`, calls: [] };
   const data = earlierData(result);
   // Even a program without state may fail to start, as when it creates a table that exists.
   const isCertain = workload.isStateless === true && result.beganAtUs !== null;

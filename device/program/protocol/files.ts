@@ -35,7 +35,11 @@ export type FileCall =
 export type FileLayout = Pick<OutsideUse, "node" | "start"> & {
   /** Takes a line of JSON for each `OutsideUse`. */
   readonly journal: string;
-  /** Shared by all processes of the test. Its parent has the folders of all nodes. */
+  /** Has the folders of all nodes. A program may change nothing outside it. */
+  readonly testFolder: string;
+  /** Takes the run's changes of all other files. The list of them has the same path, with `.list` added. */
+  readonly overlay: string;
+  /** Shared by all processes of the test. */
   readonly moduleCache: string;
   readonly data: string;
   /** The top of the node's copy of the project. */
@@ -52,10 +56,26 @@ export type OutsideUse = {
   readonly start: number;
   /**
    * `begin` names no file, and shows that the process keeps the journal. `look` shows only whether a file exists, or its size.
-   * `replace` and `remove` leave nothing of the earlier content.
+   * `replace` and `remove` leave nothing of the earlier content. `foreign` names an add-on or a child process that cannot see
+   * the overlay. After `refused`, the process has ended instead of changing the file.
    */
-  readonly use: "begin" | "read" | "look" | "list" | "append" | "write" | "replace" | "remove";
+  readonly use:
+    | "begin"
+    | "read"
+    | "look"
+    | "list"
+    | "mkdir"
+    | "append"
+    | "write"
+    | "replace"
+    | "remove"
+    | "foreign"
+    | "refused";
   readonly path: string;
   /** Set for `read`, `append` and `write` if there was no content before. */
   readonly wasEmpty?: true | undefined;
+  /** Set if the file is in the overlay, and so is gone after the run. */
+  readonly isCopy?: true | undefined;
+  /** For `refused`, a sentence without its full stop. */
+  readonly reason?: string | undefined;
 };

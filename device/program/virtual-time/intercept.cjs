@@ -3,6 +3,9 @@
 
 /** @import { Bindings, FsBinding, Method, MethodOf } from "./internals.ts" */
 
+/** Set during `unseen`. */
+let isUnseen = false;
+
 /**
  * Routes the calls of a method through `handle`, if this version of Node has the method. It keeps its name, length and
  * support for `promisify`. `handle` gets the types of a valid call, unless it declares its own. A program may pass anything.
@@ -21,8 +24,26 @@ function intercept(owner, name, handle) {
   methods[name] = new Proxy(methods[name], {
     // `bind` is slow if the original is a proxy too.
     apply: (original, self, /** @type {Args} */ args) =>
-      handle((...given) => Reflect.apply(original, self, given), args, self),
+      isUnseen
+        ? Reflect.apply(original, self, args)
+        : handle((...given) => Reflect.apply(original, self, given), args, self),
   });
+}
+
+/**
+ * Runs synchronous work of the preload itself, whose calls no part of the preload may take for the program's.
+ *
+ * @template Result
+ * @param {() => Result} work
+ */
+function unseen(work) {
+  const before = isUnseen;
+  isUnseen = true;
+  try {
+    return work();
+  } finally {
+    isUnseen = before;
+  }
 }
 
 /**
@@ -102,4 +123,4 @@ function callerFile(skipped) {
   return files.find((file) => !file.startsWith(__dirname) && !skipped?.test(file)) ?? "";
 }
 
-module.exports = { afterSuccess, callerFile, intercept, isCalledByLoader, nativeBinding, withoutWarnings };
+module.exports = { afterSuccess, callerFile, intercept, isCalledByLoader, nativeBinding, unseen, withoutWarnings };

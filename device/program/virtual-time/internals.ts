@@ -58,6 +58,9 @@ export type Bindings = {
   tls_wrap: { wrap: Method };
 };
 
+/** What Node passes on to start a child process. */
+export type SpawnOptions = { file: string; args?: string[]; cwd?: string | undefined };
+
 type ErrorCode =
   | `E${"ADDRINUSE" | "ADDRNOTAVAIL" | "CONNREFUSED" | "CONNRESET" | "NOTCONN" | "TIMEDOUT"}`
   | `E${"AI_NODATA" | "BADF" | "CANCELED" | "INVAL" | "MSGSIZE" | "OF" | "PIPE"}`;
@@ -167,6 +170,9 @@ export type NodeSqlite = { DatabaseSync: Class<SqliteConnection>; StatementSync:
 /** The exports of better-sqlite3's add-on. */
 export type BetterSqlite = { Database: Class<SqliteConnection>; Statement: Class<SqliteStatement> };
 
+/** The exports of sqlite3's add-on. */
+export type Sqlite3 = Record<"Database" | "Statement" | "Backup", Class<object>>;
+
 /** A function of the application. */
 export type SqlFunction = { readonly name: string; readonly deterministic: boolean; readonly compute: Method };
 
@@ -174,6 +180,8 @@ export type SqlFunction = { readonly name: string; readonly deterministic: boole
 export type SqliteLibrary = Readonly<BetterSqlite> & {
   /** Lets the program find another class in the place of `Database`. */
   replaceDatabase(replacement: Class<SqliteConnection>): void;
+  /** Takes the arguments of the constructor. */
+  opensReadOnly(args: unknown[]): boolean;
   /** The function takes any number of arguments, with integers as bigints. */
   define(connection: SqliteConnection, sqlFunction: SqlFunction): void;
   /** Opens a connection without such functions. Its statements return integers as bigints, which sets them apart from reals. */

@@ -7,7 +7,7 @@
 /** @import { ModuleLoader } from "./internals.ts" */
 const { mkdirSync, readFileSync, writeFileSync } = require("node:fs");
 const loader = /** @type {ModuleLoader} */ (/** @type {unknown} */ (require("node:module")));
-const { dirname, join, sep } = require("node:path");
+const { join, sep } = require("node:path");
 const { layout } = require("./disk/layout.cjs");
 const { intercept } = require("./intercept.cjs");
 
@@ -27,7 +27,7 @@ function useModuleCache() {
   } catch {
     missingList = list;
   }
-  const testFolder = dirname(layout.moduleCache);
+  const { testFolder } = layout;
   intercept(loader, "_resolveFilename", (resolve, args) => {
     const [name, parent, , options] = args;
     if (typeof parent?.filename !== "string" || options?.paths || options?.conditions) return resolve(...args);

@@ -29,11 +29,10 @@ else if (isMainThread && !isDenied && !isTool()) {
   if (isFormerRun) require("./former.cjs");
   else if (readsFromBench()) install();
   else watchFilesOnly();
-}
+} else if (!isDenied && !isFormerRun) require("./disk/real-time.cjs").watchFilesOnly(false);
 
-/** A journal of the HTTP adapter or of a launcher would pass for one of the program that it starts, in whatever language. */
 function watchFilesOnly() {
-  if (!isLauncher() && !entry.endsWith("http-adapter.cjs")) require("./disk/real-time.cjs").watchFilesOnly();
+  require("./disk/real-time.cjs").watchFilesOnly(!isLauncher() && !entry.endsWith("http-adapter.cjs"));
 }
 
 /** Whether this process is a launcher such as npx, which needs real time. */

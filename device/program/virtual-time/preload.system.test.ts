@@ -179,7 +179,15 @@ test.each([
 test("a later start cannot notice the cache of modules, and still finds the changes in its node's own packages", async () => {
   const [testFolder, installed] = [realpathSync(temporaryFolder()), realpathSync(temporaryFolder())];
   const [moduleCache, data] = [join(testFolder, "node-compile-cache"), join(testFolder, "data")];
-  const folders = { moduleCache, data, project: data, copyRoot: data, originals: [] };
+  const folders = {
+    testFolder,
+    overlay: join(testFolder, "overlay"),
+    moduleCache,
+    data,
+    project: data,
+    copyRoot: data,
+    originals: [],
+  };
   const layout: FileLayout = { node: "n0", start: 1, journal: join(testFolder, "journal"), ...folders };
   const install = (folder: string, file: string) => {
     mkdirSync(join(folder, "node_modules/part"), { recursive: true });

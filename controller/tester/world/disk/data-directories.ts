@@ -18,15 +18,17 @@ import { readWrittenFiles } from "./copies/written-files.ts";
 import { DataDirectory } from "./data-directory.ts";
 import type { WrittenFiles } from "./node-directory.ts";
 import { takeJournal, usesOfOpenFiles } from "./outside-journal.ts";
+import { findOverlayDoubt, findRefusal, originalOf, overlayIn, removeOverlay } from "./overlay.ts";
 
 /** What the nodes of a run have done with files. */
 export type FileFindings = {
   readonly written: readonly WrittenFiles[];
   readonly bypasses: readonly Bypass[];
-  /** Why the run can have no verdict, if data has or may have passed between nodes or runs through a file. */
+  /** Why the run can have no verdict, if data has or may have passed between nodes or runs through a file, or a change was refused. */
   readonly sharing: string | null;
   /** See `RecordedRun`. */
   readonly outsideChanges?: readonly string[];
+  readonly fileDoubt?: string | undefined;
 };
 
 type Borrowed = { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number };
@@ -73,6 +75,8 @@ export class DataDirectories {
       node,
       start: this.#starts,
       journal: journalOf(set),
+      testFolder: from.path,
+      overlay: overlayIn(set.path),
       // No check of the files follows a folder of this name.
       moduleCache: join(from.path, "node-compile-cache"),
       data: folder.data,
@@ -93,29 +97,38 @@ export class DataDirectories {
     this.#openFiles.push(...files.map((file) => ({ ...file, node })));
   }
 
+  /** The same bypass, with the path that the program has used instead of one in the overlay. Call it before `finish`. */
+  withOriginalPath(bypass: Bypass): Bypass {
+    const original = this.#borrowed && bypass.file && originalOf(bypass.file, overlayIn(this.#borrowed.set.path));
+    return original ? { ...bypass, file: original } : bypass;
+  }
+
   /** Ends a run whose processes were killed. */
   finish(state: KilledState): FileFindings {
     if (this.#borrowed === null) return { written: [], bypasses: [], sharing: null };
     const { from, set, atMs } = this.#borrowed;
     const uses = takeJournal(journalOf(set));
     if (uses === null) return { written: this.#giveBack(state), bypasses: [], sharing: tooManyUses };
-    const all = [...uses, ...usesOfOpenFiles(this.#openFiles)];
+    const all = [...uses, ...usesOfOpenFiles(this.#openFiles, overlayIn(set.path))];
     const { sharing, bypasses } = from.outside.judgeRun(all);
     const excess = uses.some(({ use }) => use === "begin") ? null : from.snapshot.findChangedExcess(atMs);
     return {
       written: this.#giveBack(state),
       bypasses,
-      sharing: sharing ?? (excess && excessSentence(excess)),
+      sharing: findRefusal(uses) ?? sharing ?? (excess && excessSentence(excess)),
       outsideChanges: from.outside.findChanges(all),
+      fileDoubt: findOverlayDoubt(uses) ?? undefined,
     };
   }
 
-  /** Like `finish`, after a start without requests. What it has written elsewhere counts for the next run. */
+  /** Like `finish`, after a start without requests. What it has written elsewhere counts for the next run. @throws {UserError} if a change was refused */
   finishProbe(wasIdle: boolean): void {
     if (this.#borrowed === null) return;
     const uses = takeJournal(journalOf(this.#borrowed.set)) ?? [];
     this.#borrowed.from.outside.noteProbe(uses.map((use) => ({ ...use, start: 0 })));
     this.#giveBack(wasIdle ? "idle" : "unknown");
+    const refusal = findRefusal(uses);
+    if (refusal !== null) throw new UserError(refusal);
   }
 
   #folderOf(node: string, command: ProgramCommand): Borrowed & { readonly folder: NodeFolder } {
@@ -140,6 +153,7 @@ export class DataDirectories {
     const written = used.map(({ node, folder, changes }) => readWrittenFiles(node, folder, changes));
     const resetAll = (): boolean => {
       for (const { folder, changes } of used) folder.reset(changes);
+      removeOverlay(overlayIn(set.path));
       return true;
     };
     if (state === "idle" && orElse(resetAll, false)) from.giveBack(set);

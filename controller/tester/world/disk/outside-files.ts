@@ -23,7 +23,9 @@ const stateless = new RegExp(
   ].join("|"),
 );
 
-const advice = "Keep the data in the project's folder or in the directory ADRIFT_DATA, which each node has for itself.";
+/** For all messages about such files. */
+export const ownFolderAdvice =
+  "Keep the data in the project's folder or in the directory ADRIFT_DATA, which each node has for itself.";
 
 /** The other files of one test. */
 export class OutsideFiles {
@@ -41,7 +43,7 @@ export class OutsideFiles {
   }
 
   noteProbe(uses: readonly OutsideUse[]): void {
-    this.#probed = [...this.#probed, ...uses];
+    this.#probed = [...this.#probed, ...uses.filter(({ isCopy }) => !isCopy)];
   }
 
   /** Takes the files that runs in other processes have changed. */
@@ -51,7 +53,7 @@ export class OutsideFiles {
 
   /** The files that these uses change, and that other runs can see. */
   findChanges(uses: readonly OutsideUse[]): readonly string[] {
-    const paths = new Set(uses.filter(isChange).map(({ path }) => path));
+    const paths = new Set(uses.filter((use) => isChange(use) && !use.isCopy).map(({ path }) => path));
     return [...paths].filter((path) => hasState(path) && !isWithin(path, this.#folder));
   }
 
@@ -60,7 +62,7 @@ export class OutsideFiles {
     const all = [...this.#probed, ...uses].filter(({ path }) => hasState(path));
     this.#probed = [];
     const flow = new DataFlow(all);
-    const isShared = ({ path }: OutsideUse): boolean => !isWithin(path, this.#folder);
+    const isShared = ({ path, isCopy }: OutsideUse): boolean => !isCopy && !isWithin(path, this.#folder);
     this.noteLeftOver(this.findChanges(all));
     const old = flow.readsOfOld.find(({ path }) => this.#leftOver.has(path)) ?? this.#findOldMarker(all);
     for (const { use, path } of all.filter(isShared)) {
@@ -73,11 +75,11 @@ export class OutsideFiles {
     const [between] = flow.betweenNodes;
     if (between !== undefined) {
       const { reader, writer } = between;
-      const sharing = `${reader} has read ${writer.path}, which ${writer.node} wrote. No fault reaches data that passes this way. ${advice}`;
+      const sharing = `${reader} has read ${writer.path}, which ${writer.node} wrote. No fault reaches data that passes this way. ${ownFolderAdvice}`;
       return { sharing, bypasses };
     }
     if (old === undefined) return { sharing: null, bypasses };
-    const sharing = `${old.node} keeps data in ${old.path}, and has read what was there before this run. ${advice}`;
+    const sharing = `${old.node} keeps data in ${old.path}, and has read what was there before this run. ${ownFolderAdvice}`;
     return { sharing, bypasses };
   }
 
@@ -95,16 +97,22 @@ export class OutsideFiles {
   }
 }
 
-function hasState(path: string): boolean {
+/** Whether a file may hold data of the program. */
+export function hasState(path: string): boolean {
   return !stateless.test(path.replaceAll("\\", "/"));
 }
 
-function isChange({ use }: OutsideUse): boolean {
-  return use === "append" || use === "write" || use === "replace" || use === "remove";
+export function isChange({ use }: OutsideUse): boolean {
+  return onlyAdds(use) || use === "write" || use === "replace" || use === "remove";
+}
+
+/** Like an append, a new folder takes nothing away from other nodes. */
+function onlyAdds(use: OutsideUse["use"]): boolean {
+  return use === "append" || use === "mkdir";
 }
 
 function beginsContent({ use, wasEmpty }: OutsideUse): boolean {
-  return use === "replace" || use === "remove" || wasEmpty === true;
+  return use === "replace" || use === "remove" || use === "mkdir" || wasEmpty === true;
 }
 
 /** Follows each read back to the changes that it can show. */
@@ -149,7 +157,7 @@ class DataFlow {
 
   /** A logger may check the size of a common log, or whether its folder exists. */
   #look(reader: string, changes: readonly OutsideUse[]): void {
-    const isLog = ({ use, path }: OutsideUse) => use === "append" && this.#contributions.has(`${reader} ${path}`);
+    const isLog = ({ use, path }: OutsideUse) => onlyAdds(use) && this.#contributions.has(`${reader} ${path}`);
     const writer = changes.find((change) => change.node !== reader && !isLog(change));
     if (writer !== undefined) this.betweenNodes.push({ reader, writer });
   }
@@ -164,6 +172,6 @@ class DataFlow {
     const own = this.#changes.get(path);
     if (own !== undefined) return [...own.values()];
     const above = foldersUpFrom(path).flatMap((folder) => [...(this.#changes.get(folder)?.values() ?? [])]);
-    return above.filter(({ use }) => use !== "append");
+    return above.filter(({ use }) => !onlyAdds(use));
   }
 }

@@ -6,13 +6,28 @@ import { parseJson } from "../../../../device/json.ts";
 import type { OutsideUse } from "../../../../device/program/protocol/files.ts";
 import { orElse } from "../../../base/file-system.ts";
 import type { OpenFile } from "../../programs/process/open-resources.ts";
+import { originalOf } from "./overlay.ts";
 
 const outsideUse: z.ZodType<OutsideUse> = z.object({
   node: z.string(),
   start: z.int(),
-  use: z.literal(["begin", "read", "look", "list", "append", "write", "replace", "remove"]),
+  use: z.literal([
+    "begin",
+    "read",
+    "look",
+    "list",
+    "mkdir",
+    "append",
+    "write",
+    "replace",
+    "remove",
+    "foreign",
+    "refused",
+  ]),
   path: z.string(),
   wasEmpty: z.literal(true).optional(),
+  isCopy: z.literal(true).optional(),
+  reason: z.string().optional(),
 });
 
 /** About a million uses. */
@@ -28,11 +43,18 @@ export function takeJournal(path: string): readonly OutsideUse[] | null {
 }
 
 /** Their order is unknown, so all writes come first. A log may be open for reading, and never be read. */
-export function usesOfOpenFiles(files: readonly (OpenFile & { readonly node: string })[]): readonly OutsideUse[] {
+export function usesOfOpenFiles(
+  files: readonly (OpenFile & { readonly node: string })[],
+  overlay: string,
+): readonly OutsideUse[] {
+  const useOf = (use: OutsideUse["use"], node: string, path: string): OutsideUse => {
+    const original = originalOf(path, overlay);
+    return { node, start: 0, use, path: original ?? path, ...(original !== null && { isCopy: true }) };
+  };
   const writes = files.filter((file) => file.writes);
   const reads = files.filter((file) => file.reads && !file.appends);
   return [
-    ...writes.map(({ node, path }): OutsideUse => ({ node, start: 0, use: "append", path })),
-    ...reads.map(({ node, path }): OutsideUse => ({ node, start: 0, use: "read", path })),
+    ...writes.map(({ node, path }) => useOf("append", node, path)),
+    ...reads.map(({ node, path }) => useOf("read", node, path)),
   ];
 }

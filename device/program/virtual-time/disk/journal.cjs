@@ -5,13 +5,13 @@
  */
 
 /** @import { OutsideUse } from "../../protocol/files.ts" */
-const { openSync, statSync, writeSync } = require("node:fs");
+const { appendFileSync, openSync, statSync, writeSync } = require("node:fs");
+const { unseen } = require("../intercept.cjs");
+const { isClaimed, originalOf, placeOf } = require("./claims.cjs");
 const { absolutePath, isPath, isWithin, layout, packageCode, withoutLinks } = require("./layout.cjs");
 
 /** @type {number | null} */
 let descriptor = null;
-/** Set during the journal's own calls, which are intercepted too. */
-let isRecording = false;
 
 /** Opens the journal. Without it, the bench assumes that any file may have been written. */
 function beginJournal() {
@@ -27,10 +27,10 @@ function beginJournal() {
 
 /** @type {(given: unknown) => string | null} The file to which a path leads; `null` if it is the node's own, or installed code. */
 function outsidePath(given) {
-  if (layout === null || descriptor === null || isRecording || !isPath(given)) return null;
+  if (layout === null || descriptor === null || !isPath(given)) return null;
   const written = absolutePath(given);
   if (packageCode.test(written)) return null;
-  const path = withoutLinks(written);
+  const path = originalOf(withoutLinks(written));
   return isWithin(path, layout.data) || isWithin(path, layout.project) ? null : path;
 }
 
@@ -43,22 +43,33 @@ function outsidePath(given) {
 function record(use, path) {
   if (layout === null || descriptor === null) return;
   const wasEmpty = (use === "read" || use === "append" || use === "write") && statsOf(path)?.hasContent !== true;
-  /** @type {OutsideUse} */
-  const line = { node: layout.node, start: layout.start, use, path, ...(wasEmpty && { wasEmpty }) };
-  writeSync(descriptor, `${JSON.stringify(line)}\n`);
+  const isCopy = isClaimed(path);
+  writeSync(descriptor, lineOf({ use, path, ...(wasEmpty && { wasEmpty }), ...(isCopy && { isCopy }) }));
+}
+
+/**
+ * Ends the process before it changes one of the user's files, and leaves the run without a verdict. An error could be caught.
+ *
+ * @type {(path: string, reason: string) => never}
+ */
+function refuse(path, reason) {
+  unseen(() => appendFileSync(layout?.journal ?? "", lineOf({ use: "refused", path, reason })));
+  for (;;) process.kill(process.pid, "SIGKILL");
+}
+
+/** @param {Omit<OutsideUse, "node" | "start">} use */
+function lineOf(use) {
+  return `${JSON.stringify({ node: layout?.node, start: layout?.start, ...use })}\n`;
 }
 
 /** @type {(path: string) => { hasContent: boolean } | null} `null` if there is no such file. */
 function statsOf(path) {
-  isRecording = true;
   try {
-    const stats = statSync(path);
+    const stats = unseen(() => statSync(placeOf(path)));
     return { hasContent: stats.isFile() && stats.size > 0 };
   } catch {
     return null;
-  } finally {
-    isRecording = false;
   }
 }
 
-module.exports = { beginJournal, outsidePath, record, statsOf };
+module.exports = { beginJournal, outsidePath, record, refuse, statsOf };

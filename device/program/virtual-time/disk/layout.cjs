@@ -6,6 +6,7 @@ const { realpathSync } = require("node:fs");
 const { basename, dirname, join, parse, resolve, sep } = require("node:path");
 const { fileURLToPath } = require("node:url");
 const { isUint8Array } = require("node:util").types;
+const { unseen } = require("../intercept.cjs");
 
 /** @type {FileLayout | null} `null` for a confined program. */
 const layout = JSON.parse(process.env["ADRIFT_FILES"] ?? "null");
@@ -16,9 +17,6 @@ const packageCode = /[\\/]node_modules[\\/].*(?:\.[cm]?[jt]sx?|\.node|\.map|pack
 /** An absolute path in which `resolve` would change nothing. Loading a framework passes a thousand of them. */
 const resolvedPath = /^(?:\/(?!\.\.?(?:\/|$))[^/]+)+$/;
 
-/** Set while `withoutLinks` calls the system, since that call is intercepted too. */
-let isResolving = false;
-
 /** @type {(given: unknown) => given is string | Uint8Array | URL} Otherwise it is a descriptor, or invalid. */
 function isPath(given) {
   return typeof given === "string" || isUint8Array(given) || given instanceof URL;
@@ -27,22 +25,23 @@ function isPath(given) {
 /** @type {(given: unknown) => string} */
 function absolutePath(given) {
   if (sep === "/" && typeof given === "string" && resolvedPath.test(given)) return given;
+  // On Windows, Node passes paths with such a prefix.
+  return resolve(textOf(given).replace(/^\\\\\?\\(UNC\\)?/, (_all, share) => (share ? "\\\\" : "")));
+}
+
+/** @type {(given: unknown) => string} */
+function textOf(given) {
   if (given instanceof URL) return fileURLToPath(given);
   // `String` would list the numbers of a plain `Uint8Array`.
-  const text = String(isUint8Array(given) ? Buffer.from(given.buffer, given.byteOffset, given.length) : given);
-  // On Windows, Node passes paths with this prefix.
-  return resolve(text.replace(/^\\\\\?\\/, ""));
+  return String(isUint8Array(given) ? Buffer.from(given.buffer, given.byteOffset, given.length) : given);
 }
 
 /** @type {(path: string) => string} Resolves the links in an absolute path, as far as it exists. */
 function withoutLinks(path) {
-  isResolving = true;
   try {
-    return realpathSync.native(path);
+    return unseen(() => realpathSync.native(path));
   } catch {
     return dirname(path) === path ? path : join(withoutLinks(dirname(path)), basename(path));
-  } finally {
-    isResolving = false;
   }
 }
 
@@ -53,7 +52,7 @@ function isWithin(path, folder) {
 
 /** @type {(given: unknown) => unknown} Replaces a path to the user's own files, as from their settings, by that in the node's copy. */
 function redirected(given) {
-  if (layout === null || isResolving || !isPath(given)) return given;
+  if (layout === null || !isPath(given)) return given;
   const path = absolutePath(given);
   if (path.includes(`${sep}node_modules`) || !layout.originals.some((folder) => isWithin(path, folder))) return given;
   const copy = join(layout.copyRoot, path.slice(parse(path).root.length));
@@ -62,4 +61,4 @@ function redirected(given) {
   return String(given).endsWith(sep) ? copy + sep : copy;
 }
 
-module.exports = { absolutePath, isPath, isWithin, layout, packageCode, redirected, withoutLinks };
+module.exports = { absolutePath, isPath, isWithin, layout, packageCode, redirected, textOf, withoutLinks };

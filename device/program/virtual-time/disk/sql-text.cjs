@@ -1,5 +1,5 @@
 "use strict";
-/** What the preload must find in SQLite's SQL: where a statement ends, and whether it may write. */
+/** What the preload must find in SQLite's SQL: where a statement ends, whether it may write, and which files it names. */
 
 /** A comment, a quoted text or name, a word, or any other character but white space. One that is not closed lasts to the end. */
 const tokens = /--[^\n]*|\/\*[\s\S]*?(?:\*\/|$)|'[^']*'?|"[^"]*"?|`[^`]*`?|\[[^\]]*\]?|[\w$\u0080-\uffff]+|\S/g;
@@ -56,9 +56,44 @@ function summaryOf(statement) {
   return line.length > summaryLengthMax ? `${line.slice(0, summaryLengthMax - 3)}...` : line;
 }
 
+/** @typedef {{ expression: string, literal: string | null, isAttached: boolean }} FileName `literal` is the value of a constant. */
+
+/** @type {(sql: string, replace: (name: FileName) => string) => string} Replaces the file in each `ATTACH` and `VACUUM INTO`. */
+function replaceFileNames(sql, replace) {
+  if (!/\b(?:attach|vacuum)\b/i.test(sql)) return sql;
+  return splitStatements(sql)
+    .map((statement) => replaceFileName(statement, replace))
+    .join("");
+}
+
+/** @type {typeof replaceFileNames} */
+function replaceFileName(statement, replace) {
+  const found = [...statement.matchAll(tokens)].filter(([token]) => !isComment(token) && token !== ";");
+  const words = found.map(([token]) => token.toLowerCase());
+  const isAttached = words[0] === "attach";
+  if (!isAttached && !(words[0] === "vacuum" && words.includes("into"))) return statement;
+  const name = isAttached
+    ? found.slice(words[1] === "database" ? 2 : 1, words.lastIndexOf("as"))
+    : found.slice(words.indexOf("into") + 1);
+  const [first, last] = [name[0], name.at(-1)];
+  if (first === undefined || last === undefined) return statement;
+  const end = last.index + last[0].length;
+  const expression = statement.slice(first.index, end);
+  const literal = /^(['"`])(?:(?!\1).|\1\1)*\1$|^\[[^\]]*]$|^[a-z_]\w*$/is.test(expression)
+    ? unquoted(expression)
+    : null;
+  return statement.slice(0, first.index) + replace({ expression, literal, isAttached }) + statement.slice(end);
+}
+
+/** @param {string} text */
+function unquoted(text) {
+  const quote = text.charAt(0);
+  return /\w/.test(quote) ? text : text.slice(1, -1).replaceAll(quote + quote, quote);
+}
+
 /** @param {string} token */
 function isComment(token) {
   return token.startsWith("--") || token.startsWith("/*");
 }
 
-module.exports = { mayWrite, splitStatements, summaryOf };
+module.exports = { mayWrite, replaceFileNames, splitStatements, summaryOf };

@@ -2,7 +2,7 @@ import { createRequire } from "node:module";
 import { expect, test } from "vitest";
 
 const sqlText: typeof import("./sql-text.cjs") = createRequire(import.meta.url)("./sql-text.cjs");
-const { mayWrite, splitStatements, summaryOf } = sqlText;
+const { mayWrite, replaceFileNames, splitStatements, summaryOf } = sqlText;
 
 test.each([
   [[""]],
@@ -28,4 +28,17 @@ test.each([
 
 test("a summary has no values and no comments", () => {
   expect(summaryOf("\n UPDATE a1 -- why\n SET b = 'text', c = 12;")).toBe("UPDATE a1 SET b = ?, c = ?");
+});
+
+test.each([
+  ["ATTACH 'it''s' AS a; select 'attach'", "ATTACH <it's> AS a; select 'attach'"],
+  ["attach database /* as */ [b] as a", "attach database /* as */ <b> as a"],
+  ["attach cast(? as text) as a", "attach f(cast(? as text)) as a"],
+  ["select 1; vacuum main into 'a' || 'b'; -- c", "select 1; vacuum main into f('a' || 'b'); -- c"],
+  ["vacuum", "vacuum"],
+])("the file in %j is found", (sql, expected) => {
+  const replaced = replaceFileNames(sql, (name) =>
+    name.literal === null ? `f(${name.expression})` : `<${name.literal}>`,
+  );
+  expect(replaced).toBe(expected);
 });

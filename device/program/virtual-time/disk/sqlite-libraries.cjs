@@ -1,8 +1,11 @@
 "use strict";
-/** Finds `node:sqlite` and better-sqlite3, and hides how they differ. */
+/** Finds `node:sqlite` and better-sqlite3, and hides how they differ. Of the package sqlite3, only the names of files are followed. */
 
-/** @import { BetterSqlite, NodeSqlite, SqliteLibrary } from "../internals.ts" */
+/** @import { BetterSqlite, NodeSqlite, Sqlite3, SqliteLibrary } from "../internals.ts" */
+const { basename } = require("node:path");
 const { intercept, withoutWarnings } = require("../intercept.cjs");
+const { record } = require("./journal.cjs");
+const { locateBackup, locateUnfollowed, withLocatedFiles } = require("./sqlite-files.cjs");
 
 /**
  * @param {(library: SqliteLibrary) => void} onLibrary Called before the program can use a library.
@@ -17,8 +20,10 @@ function findSqlite(onLibrary, onOtherAddOn) {
     load(...args);
     const [module, path] = args;
     const { exports } = /** @type {{ exports: unknown }} */ (module);
-    if (isBetterSqlite(exports)) onLibrary(betterSqlite(exports));
-    else onOtherAddOn?.(path);
+    if (isBetterSqlite(exports)) return onLibrary(betterSqlite(exports));
+    if (isSqlite3(exports)) locateFilesOf(exports);
+    else record("foreign", basename(path));
+    onOtherAddOn?.(path);
   });
 }
 
@@ -26,10 +31,16 @@ function findSqlite(onLibrary, onOtherAddOn) {
 function nodeSqlite(exports) {
   const { DatabaseSync: Database, StatementSync: Statement } = exports;
   const { function: define, prepare } = Database.prototype;
+  intercept(exports, "backup", (backup, [source, path, ...rest]) => backup(source, locateBackup(path), ...rest));
   return {
     Database,
     Statement,
-    replaceDatabase: (replacement) => Object.assign(exports, { DatabaseSync: replacement }),
+    replaceDatabase(replacement) {
+      // Newer versions of Node export the class by two names.
+      for (const [name, value] of Object.entries(exports))
+        if (value === Database) Reflect.set(exports, name, replacement);
+    },
+    opensReadOnly: ([, options]) => Object(options).readOnly === true,
     define(connection, { name, deterministic, compute }) {
       if (define === undefined) throw new Error("Node 22.13 has added functions of the application.");
       define.call(connection, name, { deterministic, varargs: true, useBigIntArguments: true }, compute);
@@ -54,10 +65,12 @@ function isBetterSqlite(exports) {
 function betterSqlite(exports) {
   const { Database, Statement } = exports;
   const { function: define, prepare } = Database.prototype;
+  intercept(Database.prototype, "backup", (backup, args) => backup(...args.with(2, locateBackup(args[2]))));
   return {
     Database,
     Statement,
     replaceDatabase: (replacement) => Object.assign(exports, { Database: replacement }),
+    opensReadOnly: ([, , , isReadOnly]) => isReadOnly === true,
     define(connection, { name, deterministic, compute }) {
       const [argumentCount, safeIntegers, isDirectOnly] = [-1, 1, false];
       define?.call(connection, compute, name, argumentCount, safeIntegers, deterministic, isDirectOnly);
@@ -73,6 +86,28 @@ function betterSqlite(exports) {
       };
     },
   };
+}
+
+/** @type {(exports: unknown) => exports is Sqlite3} */
+function isSqlite3(exports) {
+  return ["Database", "Statement", "Backup", "OPEN_READWRITE"].every((name) => name in Object(exports));
+}
+
+/** @param {Sqlite3} exports */
+function locateFilesOf(exports) {
+  /** @type {(sql: unknown) => unknown} */
+  const locateIn = (sql) => (typeof sql === "string" ? withLocatedFiles(sql) : sql);
+  /** @type {(name: keyof Sqlite3, at: number, locate: (given: unknown) => unknown) => void} */
+  const replaceArgument = (name, at, locate) => {
+    exports[name] = new Proxy(exports[name], {
+      construct: (Class, args, newTarget) =>
+        Reflect.construct(Class, at < args.length ? args.with(at, locate(args[at])) : args, newTarget),
+    });
+  };
+  replaceArgument("Database", 0, locateUnfollowed);
+  replaceArgument("Statement", 1, locateIn);
+  replaceArgument("Backup", 1, locateUnfollowed);
+  intercept(exports.Database.prototype, "exec", (exec, [sql, ...rest]) => exec(locateIn(sql), ...rest));
 }
 
 module.exports = { findSqlite };

@@ -9,14 +9,17 @@
 const { basename } = require("node:path");
 const { intercept } = require("../intercept.cjs");
 const { outsidePath, record } = require("./journal.cjs");
-const { absolutePath, isPath, redirected } = require("./layout.cjs");
+const { absolutePath } = require("./layout.cjs");
 const { mayWrite, splitStatements, summaryOf } = require("./sql-text.cjs");
+const { locateDatabase, withLocatedFiles } = require("./sqlite-files.cjs");
 
 /** @typedef {(file: string, statement: string) => void} OnCommit Gets the first statement that has written in the transaction. */
 /** @typedef {{ connection: SqliteConnection, name: string, outside: string | null, uncommitted: string | null }} DatabaseFile */
 /** @typedef {{ file: DatabaseFile, write: string | null, rollsBack?: boolean }} Statement `write` is the summary of one that may write. */
 
 const waysToRun = ["run", "get", "all", "iterate"];
+/** Stands for a value in a template. */
+const gap = "?\uffff";
 
 /** @type {WeakMap<object, DatabaseFile>} By connection. One in memory has none. */
 const files = new WeakMap();
@@ -24,9 +27,17 @@ const files = new WeakMap();
 const prepared = new WeakMap();
 
 /** @type {(library: SqliteLibrary, onCommit: OnCommit | null) => void} */
-function followStatements({ Database, Statement, replaceDatabase }, onCommit) {
+function followStatements(library, onCommit) {
+  const { Database, Statement } = library;
   const { prototype } = Database;
-  replaceDatabase(new Proxy(Database, { construct: open }));
+  const replacement = new Proxy(Database, { construct: (_, args, newTarget) => open(library, args, newTarget) });
+  library.replaceDatabase(replacement);
+  prototype.constructor = replacement;
+  for (const name of ["prepare", "exec"]) {
+    intercept(prototype, name, (call, /** @type {unknown[]} */ [sql, ...rest], connection) =>
+      call(typeof sql === "string" ? locatedSql(library, connection, sql) : sql, ...rest),
+    );
+  }
   intercept(prototype, "prepare", (prepare, args, connection) => {
     const [result, statement] = [prepare(...args), statementOf(connection, args[0])];
     if (statement !== undefined) prepared.set(result, statement);
@@ -50,23 +61,32 @@ function followStatements({ Database, Statement, replaceDatabase }, onCommit) {
   intercept(prototype, "createTagStore", (create, args, connection) => {
     const store = /** @type {object} */ (create(...args));
     /** @type {(run: Method, args: unknown[]) => unknown} */
-    const runTemplate = (run, args) => {
-      const [parts] = args;
-      return follow(statementOf(connection, Array.isArray(parts) && parts.join("?")), () => run(...args), onCommit);
+    const runTemplate = (run, [parts, ...values]) => {
+      if (!Array.isArray(parts)) return run(parts, ...values);
+      const located = locatedSql(library, connection, parts.join(gap)).split(gap);
+      return follow(statementOf(connection, parts.join("?")), () => run(located, ...values), onCommit);
     };
     for (const way of waysToRun) intercept(store, way, runTemplate);
     return store;
   });
 }
 
-/** @type {(Database: SqliteLibrary["Database"], args: unknown[], newTarget: SqliteLibrary["Database"]) => SqliteConnection} */
-function open(Database, args, newTarget) {
-  const [given] = args;
-  const isUri = typeof given === "string" && given.startsWith("file:");
-  if (!isPath(given) || /^$|^(?:file:)?:memory:|^file:.*mode=memory/.test(String(given)))
-    return Reflect.construct(Database, args, newTarget);
-  const path = isUri ? given.replace(/^file:(?:\/\/[^/]*)?|\?.*/g, "") : redirected(given);
-  const connection = Reflect.construct(Database, isUri ? args : [path, ...args.slice(1)], newTarget);
+/** @type {(library: SqliteLibrary, connection: SqliteConnection, sql: string) => string} */
+function locatedSql(library, connection, sql) {
+  return withLocatedFiles(sql, (name, compute) => {
+    try {
+      library.define(connection, { name, deterministic: false, compute });
+    } catch {
+      // SQLite refuses to define it again while a statement runs. If it is missing, the statement fails.
+    }
+  });
+}
+
+/** @type {(library: SqliteLibrary, args: unknown[], newTarget: Function) => SqliteConnection} */
+function open({ Database, opensReadOnly }, args, newTarget) {
+  const { name, path } = locateDatabase(args[0], opensReadOnly(args));
+  if (path === null) return Reflect.construct(Database, args, newTarget);
+  const connection = Reflect.construct(Database, args.with(0, name), newTarget);
   files.set(connection, {
     connection,
     name: basename(absolutePath(path)),

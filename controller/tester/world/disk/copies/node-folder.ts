@@ -34,12 +34,14 @@ export class NodeFolder {
     const inCopy = this.#mapper(command.folder);
     const variables = Object.entries(command.environment).map(([name, value]) => [name, value && inCopy(value)]);
     const own = { ADRIFT_DATA: data, PWD: folder, TMPDIR: temporary, TMP: temporary, TEMP: temporary };
+    // Otherwise npm would write to the home folder at each start, and the run would need an overlay.
+    const ofNpm = { npm_config_logs_dir: temporary, npm_config_update_notifier: "false" };
     return {
       ...command,
       file: inCopy(command.file),
       args: command.args.map(inCopy),
       folder,
-      environment: { ...Object.fromEntries(variables), ...own },
+      environment: { ...Object.fromEntries(variables), ...own, ...ofNpm },
       copy: { root: project.root + sep, original: project.snapshot.root.path, top: project.top },
     };
   }
