@@ -69,7 +69,7 @@ describe.skipIf(lacks(...netnsParts, "python3", ...servers, ...clients))("real s
     expect(text).toMatch(/█ leads[\s\S]* n\d leads\./);
     expect(readFileSync(join(folder, "etcd.xml"), "utf8")).toContain('failures="0" errors="0"');
     expect(readLatest("n0.log")).toContain("etcdserver");
-    expect(JSON.parse(readLatest("run.json")).format).toBe(10);
+    expect(JSON.parse(readLatest("run.json")).format).toBe(11);
   });
 
   test("ZooKeeper is linearizable with reads through its log", async () => {

@@ -163,7 +163,7 @@ async function verdictOn(shell: Shell, checker: Checker, given: string, question
   }
 
   try {
-    const job = { name, question, modelPath: modelPathOf(shell, question) };
+    const job = { name, question, folder: shell.folder, modelPath: modelPathOf(shell, question) };
     if (given === "-") return await checker.check(job, pieces(shell.input, 0));
     const path = resolve(shell.folder, given);
     const { size } = statSync(path);

@@ -11,6 +11,7 @@ import { YamlFileError } from "../../hardware/yaml-file-error.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
 import { version } from "../base/version.ts";
 import { HistoryError } from "../check/history/history.ts";
+import { withoutPasswords } from "../tester/programs/outside/passwords.ts";
 import { explainFileError } from "./file-error.ts";
 
 /** Awaits a command; the program then ends with its exit status: an `ExitStatus`, or that of a program which it ran. */
@@ -30,7 +31,7 @@ export function explain(error: unknown, shell: Shell): ExitStatus {
   }
   shell.err.write(
     `This is an error in Adrift, not in your input. Please report it with these lines:\n\n` +
-      `  ${shell.commandLine}\n  adrift ${version}, Node ${process.version}, ${process.platform} ${process.arch}\n` +
+      `  ${withoutPasswords(shell.commandLine)}\n  adrift ${version}, Node ${process.version}, ${process.platform} ${process.arch}\n` +
       `${stackOf(error).replaceAll(/^/gm, "  ")}\n\nThe same command with the same seed reproduces it.\n`,
   );
   return exitStatus.fault;

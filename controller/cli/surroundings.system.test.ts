@@ -99,7 +99,7 @@ describe("given commands that start together", () => {
     const demos = [start([...command, "demo"]), start([...command, "demo"])];
     expect(await Promise.all(demos.map(({ status }) => status))).toEqual([0, 0]);
     expect(demos.map(({ err }) => err)).toEqual(["", ""]);
-    expect(readdirSync(join(folder, "runs"))).toHaveLength(3);
+    expect(readdirSync(join(folder, "runs"))).toHaveLength(4);
   });
 
   test("when they create keys in one folder, then each succeeds or names the other, and the keys match", async () => {

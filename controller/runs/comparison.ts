@@ -1,5 +1,7 @@
 /** Compares a stored file with the lines of a repeated run, as they are produced. */
 
+import { fitsPlaceholders } from "./secrets/placeholder.ts";
+
 /** The first line that differs; `null` on the side that has already ended. */
 export type Difference = {
   readonly file: string;
@@ -26,8 +28,11 @@ export class Comparison {
     if (this.#difference !== null) return;
     this.#line += 1;
     const line = [now, formerly].find((each) => this.#kept.startsWith(`${each}\n`, this.#offset));
-    if (line === undefined) this.#differ(now);
-    else this.#offset += line.length + 1;
+    const end = line === undefined ? this.#kept.indexOf("\n", this.#offset) : this.#offset + line.length;
+    // The fingerprint covers the secrets that the stored line lacks.
+    const isSame = line !== undefined || (end !== -1 && fitsPlaceholders(this.#kept.slice(this.#offset, end), now));
+    if (isSame) this.#offset = end + 1;
+    else this.#differ(now);
   }
 
   /** Ends the comparison. Returns the difference, if there is one. */

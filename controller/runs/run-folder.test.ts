@@ -109,6 +109,7 @@ describe("the folder of a run", () => {
     store();
     const third = store();
     expect(readdirSync(join(base, "runs"))).toEqual([
+      ".gitignore",
       "2026-03-04T05-06-07-tried",
       "2026-03-04T05-06-07-tried-2",
       "2026-03-04T05-06-07-tried-3",

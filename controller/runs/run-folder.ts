@@ -1,6 +1,8 @@
 /**
  * Writes the folder of a run of any kind, with everything that was observed, so that it can be inspected, checked and repeated.
  *
+ * All that is written passes through the run's `Secrets`. The page that is later added to the report is made from these files.
+ *
  * Only the folder's name and `run.json` contain wall-clock times: everything else of a simulated run follows from its seed.
  */
 
@@ -18,7 +20,7 @@ import {
   writeFileSync,
   writeSync,
 } from "node:fs";
-import { basename, join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { retryWhileBusySync } from "../../device/board/disk/while-busy.mjs";
 import { platform } from "../../device/board/platform.ts";
 import { errorCode } from "../../device/errors.ts";
@@ -26,6 +28,9 @@ import { stringifyExact } from "../../device/node/exact-json.ts";
 import type { TextFile } from "../base/built-in.ts";
 import { orElse, removePath } from "../base/file-system.ts";
 import { replaceFile, unfinishedPath } from "../base/whole-file.ts";
+import { ignoreInGit } from "./git-ignore.ts";
+import { placeholders } from "./secrets/placeholder.ts";
+import { Secrets } from "./secrets/secrets.ts";
 
 /** The files of a run's folder. */
 export const runFiles = {
@@ -38,6 +43,7 @@ export const runFiles = {
   report: "report.html",
   requests: "requests.json",
   logs: "logs.jsonl",
+  faults: "faults.yaml",
   schedule: "schedule.json",
   transcript: "transcript.txt",
 } as const;
@@ -50,17 +56,20 @@ export type RunBeginning = {
   readonly startedAt: Date;
   readonly bench?: TextFile | null;
   readonly experiment?: TextFile | null;
+  /** Those of a user's program. Adrift's own boards and clients know none. */
+  readonly secrets?: Secrets;
 };
 
 type RunDescription = { readonly record: object; readonly verdict: object };
 
 /** What is stored when a run has ended. */
 export type RunContent = RunDescription & {
+  /** Render it from data without secrets: in markup, a secret that is a word cannot be told from a tag. */
   readonly report: string;
   /** Missing for a schedule of the core alone, which has no events either. */
   readonly history?: readonly object[];
-  /** The texts of further files, by name. */
-  readonly others?: Readonly<Record<string, string>>;
+  /** Further files by name: a text, or the lines of a file of JSON. */
+  readonly others?: Readonly<Record<string, string | readonly object[]>>;
 };
 
 /** Writes the folder of a run. */
@@ -68,14 +77,33 @@ export class RunFolder {
   readonly path: string;
   readonly #runs: string;
   readonly #events: LineFile;
+  readonly #secrets: Secrets;
+  /** Missing if the lines are all Adrift's own, which saves time in a long simulation. */
+  readonly #secretsOfLines: Secrets | undefined;
 
   /** Creates the folder. @throws the error of `node:fs` if that fails. */
-  constructor({ runs, name, startedAt, bench, experiment }: RunBeginning) {
+  constructor({ runs, name, startedAt, bench, experiment, secrets }: RunBeginning) {
+    this.#secrets = secrets ?? new Secrets();
+    this.#secretsOfLines = secrets;
     this.#runs = runs;
     this.path = createRunFolder(runs, name, startedAt);
-    if (bench) this.#write(runFiles.bench, bench.text);
-    if (experiment) this.#write(runFiles.experiment, experiment.text);
-    this.#events = new WholeLineFile(join(this.path, runFiles.events));
+    ignoreInGit(this.path);
+    if (bench) this.addYaml(runFiles.bench, bench.text);
+    if (experiment) this.addYaml(runFiles.experiment, experiment.text);
+    this.#events = new WholeLineFile(join(this.path, runFiles.events), secrets);
+  }
+
+  /** Adds a bench or an experiment. @throws the error of `node:fs` */
+  addYaml(file: string, text: string): void {
+    this.#write(file, this.#secrets.hideInYaml(text));
+  }
+
+  /** Adds a file that a program has written, or appends to it. @throws the error of `node:fs` */
+  addFile(file: string, bytes: Uint8Array, flag: "w" | "a" = "w"): void {
+    // Windows allows no colon in a name.
+    const name = this.#secrets.hide(file).replaceAll(placeholders, (each) => each.replaceAll(/[:/]/g, "-"));
+    mkdirSync(dirname(join(this.path, name)), { recursive: true });
+    writeFileSync(join(this.path, name), this.#secrets.hideInFile(bytes), { flag });
   }
 
   /** Adds an event. Events must be in order of time. */
@@ -90,20 +118,21 @@ export class RunFolder {
   openJournal(description: RunDescription): RunJournal {
     this.#describe(description);
     pointToLatest(this.#runs, this.path);
-    return new RunJournal(this.path);
+    return new RunJournal(this.path, this.#secretsOfLines);
   }
 
   /** Writes the remaining files, and points `latest` to this folder. @throws the error of `node:fs` if that fails */
   finish({ record, verdict, report, history, others = {} }: RunContent): void {
     if (history !== undefined) {
       this.#events.close();
-      const file = new WholeLineFile(join(this.path, runFiles.history));
-      for (const line of history) file.add(line);
-      file.close();
+      this.#writeLines(runFiles.history, history);
     }
-    for (const [file, text] of Object.entries(others)) this.#write(file, text);
+    for (const [file, content] of Object.entries(others)) {
+      if (typeof content === "string") this.#write(file, this.#secrets.hide(content));
+      else this.#writeLines(file, content);
+    }
     this.#describe({ record, verdict });
-    this.#write(runFiles.report, report);
+    this.#write(runFiles.report, this.#secrets.hide(report, "syntax"));
     pointToLatest(this.#runs, this.path);
   }
 
@@ -114,8 +143,14 @@ export class RunFolder {
 
   /** The record is last, since the labs read the verdict as soon as the record changes. */
   #describe({ record, verdict }: RunDescription): void {
-    this.#write(runFiles.verdict, jsonText(verdict));
-    this.#write(runFiles.record, jsonText(record));
+    this.#write(runFiles.verdict, jsonText(this.#secrets.hideIn(verdict)));
+    this.#write(runFiles.record, jsonText(this.#secrets.hideIn(record)));
+  }
+
+  #writeLines(file: string, lines: readonly object[]): void {
+    const whole = new WholeLineFile(join(this.path, file), this.#secretsOfLines);
+    for (const line of lines) whole.add(line);
+    whole.close();
   }
 
   #write(file: string, text: string): void {
@@ -134,11 +169,13 @@ export class RunJournal {
   readonly #events: LineFile;
   readonly #writing: NodeJS.Timeout;
   readonly #verdictPath: string;
+  readonly #secrets: Secrets | undefined;
 
-  constructor(folder: string) {
+  constructor(folder: string, secrets?: Secrets) {
+    this.#secrets = secrets;
     this.#verdictPath = join(folder, runFiles.verdict);
-    this.#history = new LineFile(join(folder, runFiles.history));
-    this.#events = new LineFile(join(folder, runFiles.events));
+    this.#history = new LineFile(join(folder, runFiles.history), secrets);
+    this.#events = new LineFile(join(folder, runFiles.events), secrets);
     this.#write();
     this.#writing = setInterval(() => this.#write(), writeEveryMs).unref();
   }
@@ -154,7 +191,7 @@ export class RunJournal {
   /** For histories with one line for each call. `open` replaces the calls that were open before. */
   addCalls(ended: readonly object[], open: readonly object[]): void {
     for (const call of ended) this.#history.add(call);
-    this.#history.tail = open.map((call) => `${stringifyExact(call)}\n`).join("");
+    this.#history.setTail(open);
   }
 
   close(): void {
@@ -171,7 +208,8 @@ export class RunJournal {
   #write(): void {
     this.#history.flush();
     this.#events.flush();
-    orElse(() => this.verdict && replaceFile(this.#verdictPath, jsonText(this.verdict), 0o666, false), undefined);
+    const verdict = this.#secrets?.hideIn(this.verdict) ?? this.verdict;
+    orElse(() => verdict && replaceFile(this.#verdictPath, jsonText(verdict), 0o666, false), undefined);
   }
 }
 
@@ -230,22 +268,28 @@ function isFreeOrRun(latest: string): boolean {
  * that a run can continue, and `close` throws the error.
  */
 class LineFile {
-  /** Provisional lines at the end. The next flush overwrites them in one write, so it must be at least as long. */
-  tail = "";
+  #tail = "";
   #bytes = 0;
   readonly #path: string;
+  readonly #secrets: Secrets | undefined;
   /** `null` before the first write. */
   #descriptor: number | null = null;
   #pending: string[] = [];
   #pendingLength = 0;
   #failure: { readonly error: unknown } | null = null;
 
-  constructor(path: string) {
+  constructor(path: string, secrets: Secrets | undefined) {
     this.#path = path;
+    this.#secrets = secrets;
+  }
+
+  /** Sets provisional lines at the end. The next flush overwrites them in one write, so it must be at least as long. */
+  setTail(items: readonly object[]): void {
+    this.#tail = items.map((item) => `${this.#lineOf(item)}\n`).join("");
   }
 
   add(item: object): void {
-    const line = stringifyExact(item);
+    const line = this.#lineOf(item);
     this.#pending.push(line);
     this.#pendingLength += line.length + 1;
     if (this.#pendingLength > pieceLength) this.flush();
@@ -258,7 +302,7 @@ class LineFile {
     if (this.#failure !== null) return;
     try {
       this.#descriptor ??= openSync(this.#path, "w");
-      const data = Buffer.from(text + this.tail);
+      const data = Buffer.from(text + this.#tail);
       for (let at = 0; at < data.length;) at += writeSync(this.#descriptor, data, at, null, this.#bytes + at);
       this.#bytes += Buffer.byteLength(text);
     } catch (error) {
@@ -272,14 +316,18 @@ class LineFile {
     if (this.#descriptor !== null) closeSync(this.#descriptor);
     if (this.#failure !== null) throw this.#failure.error;
   }
+
+  #lineOf(item: object): string {
+    return stringifyExact(this.#secrets?.hideIn(item) ?? item);
+  }
 }
 
 /** Appears when it is closed. Until then, readers find the journal that it replaces. */
 class WholeLineFile extends LineFile {
   readonly #path: string;
 
-  constructor(path: string) {
-    super(unfinishedPath(path));
+  constructor(path: string, secrets: Secrets | undefined) {
+    super(unfinishedPath(path), secrets);
     this.#path = path;
   }
 

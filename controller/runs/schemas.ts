@@ -12,7 +12,7 @@ import { workloadNames } from "../experiment/programs/workload-names.ts";
 import type { DrawnEntry, NodeFaultKind } from "../tester/plan/faults/kinds.ts";
 
 /** The [labels](../../docs/reference/formats.md) of runs. Formats 1 to 3 all have the label 1. */
-export const labels = [1, 4, 6, 7, 8, 9, 10] as const;
+export const labels = [1, 4, 6, 7, 8, 9, 10, 11] as const;
 
 const anyRecord = z.object({
   format: z.literal(labels),

@@ -72,7 +72,10 @@ export function readRunFolder(given: string, base: string): StoredExperiment | S
 export function readRecord(path: string): z.infer<typeof recordSchema> {
   const [record, file] = [readObject(path, runFiles.record), join(path, runFiles.record)];
   if (!labels.some((label) => label === record["format"]))
-    throw rejection(file, `has the format ${JSON.stringify(record["format"])}, not 1, 4, 6, 7, 8 or 9`);
+    throw rejection(
+      file,
+      `has the format ${JSON.stringify(record["format"])}, not ${labels.slice(0, -1).join(", ")} or ${labels.at(-1)}`,
+    );
   // The oldest records have no kind.
   return checked({ kind: "simulated", ...record }, recordSchema, file);
 }

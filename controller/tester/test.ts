@@ -93,20 +93,20 @@ export type TestWatcher = RunWatcher &
     readonly onPassed?: ((reported: ReportedRun) => void) | null;
     onEnd?(finished: ReportedRun, logFolder: string): void;
     /** Called when a run on boards begins, with its outcome in case this process is killed. */
-    openJournal?(unfinished: ReportedRun): JournalWriter | undefined;
+    openJournal?(unfinished: ReportedRun, logFolder: string): JournalWriter | undefined;
     /** Prints a text for the user while a run goes on. */
     readonly write?: (text: string) => void;
     readonly onMessage?: MessageLog | undefined;
     readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   };
 
-/** Executes a plan, and returns its last run. The nodes' logs stay in `logFolder`; without it, only until `onEnd` returns. */
-export async function executeTest(plan: TestPlan, watcher: TestWatcher, logFolder?: string): Promise<ReportedRun> {
+/** Executes a plan, and returns its last run. The nodes' logs are in a temporary folder until `onEnd` returns. */
+export async function executeTest(plan: TestPlan, watcher: TestWatcher): Promise<ReportedRun> {
   // Reports a wrong choice before anything starts.
   clientNodesOf(plan.settings);
   const cleanup = new CleanupProcess();
-  const folder = logFolder ?? mkdtempSync(join(tmpdir(), "adrift-test-run-"));
-  if (logFolder === undefined) cleanup.remove(folder);
+  const folder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
+  cleanup.remove(folder);
   const tools: RunTools = { cleanup, logFolder: folder, watcher, onErrorLine: watcher.onErrorLine };
   try {
     const finished = await runInPossibleTime(plan, watcher, tools);
@@ -114,7 +114,7 @@ export async function executeTest(plan: TestPlan, watcher: TestWatcher, logFolde
     return finished;
   } finally {
     await cleanup.release();
-    if (logFolder === undefined) removePath(folder);
+    removePath(folder);
   }
 }
 
@@ -279,7 +279,10 @@ async function runSeeds(
     const seed = firstSeed + number - 1;
     const settings = { ...timed, baseline, seed, tried, reachedBefore: [...reached] };
     const openJournal = () =>
-      watcher.openJournal?.({ ...withoutRecords(demands, seed, killed), realTime, runs: number });
+      watcher.openJournal?.(
+        { ...withoutRecords(demands, seed, killed), realTime, runs: number },
+        parts.tools.logFolder,
+      );
     const first = await runSeed(
       { ...settings, onMessage: watcher.onMessage },
       { isFirst: number === 1, isLast: number === runs },

@@ -16,6 +16,7 @@ import type { Row } from "../../benchmark/row.ts";
 import { type HistoryVerdict, hasRates, measureSpeed } from "../../benchmark/speed.ts";
 import { headText, rowText, type TableShape } from "../../benchmark/table.ts";
 import { verdictWord, wrapped } from "../../experiment/report/text.ts";
+import { ignoreInGit } from "../../runs/git-ignore.ts";
 import { statusOf } from "../status.ts";
 
 /** The options of `adrift bench`. */
@@ -57,6 +58,7 @@ export async function bench(shell: Shell, given: BenchOptions): Promise<ExitStat
   if (peer !== null) checkOptions(options, peer);
   const interruption = shell.noteInterruption();
   const folder = options.check === true ? join(shell.folder, "runs", `${timestamp(new Date())}-bench`) : null;
+  if (folder !== null) ignoreInGit(folder);
   const { seconds, rounds, warmUp: warmUpSeconds, faults, only: parts = partNames } = options;
   const shape = shapeOf(options, peer);
   const report: SpeedReport = {

@@ -30,7 +30,7 @@ test.each([
   const replay = async () => JSON.parse((await adrift(["replay", "latest", "--json"])).out);
   expect(await replay()).toMatchObject({ same: true });
   const record = join(folder, "runs/latest/run.json");
-  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 10', `"format": ${label}`));
+  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 11', `"format": ${label}`));
   expect((await replay()).fingerprints.now).toBe(formerFingerprint);
 });
 

@@ -4,13 +4,11 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { version } from "../../base/version.ts";
-import { count } from "../../base/words.ts";
-import type { Difference } from "../../runs/comparison.ts";
+import { count, listed } from "../../base/words.ts";
 import { labels } from "../../runs/schemas.ts";
 import type { StoredTestRun } from "../../runs/stored-run.ts";
-import { repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
+import { type RepeatedTestRun, repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
 import { NodeFailure } from "../../tester/programs/failures.ts";
-import type { RecordedRun } from "../../tester/run/result.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 
 /** The options of `adrift replay`. */
@@ -25,20 +23,27 @@ export async function replayTestRun(
 ): Promise<ExitStatus> {
   if (options.node !== undefined) return replayOne(shell, testRun, options.node, program);
   const { seed, fingerprint } = testRun.record;
-  const { result, differences, isSame } = await repeatTestRun(shell, testRun);
+  const repeated = await repeatTestRun(shell, testRun);
+  const { result, differences, isSame, variables } = repeated;
   if (options.json === true) {
     const fingerprints = { kept: fingerprint, now: result.fingerprint };
-    const document = { same: isSame, seed, fingerprints, differences, run: testRun.path };
+    const document = {
+      same: isSame,
+      seed,
+      fingerprints,
+      differences,
+      missingVariables: variables.missing,
+      run: testRun.path,
+    };
     shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else if (isSame === null) shell.out.write("Stopped before the end: the runs were not compared.\n");
-  else shell.out.write(textOf(testRun, result, differences, isSame, shell));
+  else shell.out.write(textOf(testRun, repeated, isSame, shell));
   return isSame === null ? exitStatus.unknown : isSame ? exitStatus.done : exitStatus.failed;
 }
 
 function textOf(
   { record }: StoredTestRun,
-  { events, fingerprint, hasThreads }: RecordedRun,
-  differences: readonly Difference[],
+  { result: { events, fingerprint, hasThreads }, differences, variables }: RepeatedTestRun,
   isSame: boolean,
   shell: Shell,
 ): string {
@@ -54,7 +59,12 @@ function textOf(
     record.versions.node === process.version
       ? ""
       : `Node ${printable(record.versions.node)} recorded this run. A Node.js program may run differently on ${process.version}.\n`;
-  return `${title}${differences.map(differenceText).join("")}${threads}${cause}\n${node}`;
+  return `${title}${differences.map(differenceText).join("")}${variablesText(variables)}${threads}${cause}\n${node}`;
+}
+
+function variablesText({ used, missing }: RepeatedTestRun["variables"]): string {
+  if (missing.length > 0) return `The run used ${listed(missing)}, which you have not set.\n`;
+  return used.length === 0 ? "" : `${listed(used)} must be set as in the test.\n`;
 }
 
 /** Repeats one node, and prints what it writes to standard error. */

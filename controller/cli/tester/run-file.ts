@@ -10,6 +10,7 @@ import { type ExitStatus, type Shell, UserError } from "../../base/shell.ts";
 import { asOneLine } from "../../base/terminal.ts";
 import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import type { JunitFile } from "../../runs/junit-file.ts";
+import { Restorer } from "../../runs/secrets/restore.ts";
 import { nodesIn, planOfFile } from "../../runs/tester/file-plan.ts";
 import { findWorkload, workloadNameOf } from "../../runs/tester/find-workload.ts";
 import { getsNetwork, planFor } from "../../runs/tester/plan.ts";
@@ -27,9 +28,10 @@ export async function runProgramFile(
   junit: JunitFile | null,
 ): Promise<ExitStatus> {
   refuseOptions(options);
-  const experiment = parseProgramExperiment(file.text, file.name);
+  const written = parseProgramExperiment(file.text, file.name);
+  const folder = resolve(shell.folder, dirname(file.name), written.folder ?? "");
+  const experiment = new Restorer({ folders: [shell.folder, folder], commands: [written.program] }).require(written);
   const bench = findNodeBench(options.bench, nodesIn(experiment), shell.folder, experiment.bench);
-  const folder = resolve(shell.folder, dirname(file.name), experiment.folder ?? "");
   if (!existsSync(folder)) throw new UserError(`${file.name}: there is no folder ${folder}. Correct "folder".`);
   const seed = options.seed ?? experiment.seed ?? randomInt(1, randomSeedMax);
   const workload = await findWorkload(experiment, { ...shell, folder });

@@ -12,6 +12,8 @@ import { addPageToReport } from "../../runs/report-page.ts";
 import { storeFaults } from "../../runs/tester/faults-file.ts";
 import { repetitionOf } from "../../runs/tester/stage.ts";
 import { openTestFolder, openTestJournal, storeTestRun, type TestInputs } from "../../runs/tester/store.ts";
+import { storeLogs } from "../../runs/tester/store-files.ts";
+import { secretsOfTest, withoutSecrets } from "../../runs/tester/test-secrets.ts";
 import { meshBench } from "../../tester/plan/node-bench.ts";
 import { testDocument } from "../../tester/report/document.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
@@ -22,7 +24,7 @@ import { statusOf } from "../status.ts";
 import { showProgress } from "./progress.ts";
 
 /** How a plan is shown and stored. */
-export type PlanOutput = Omit<TestInputs, "startedAt"> & {
+export type PlanOutput = Omit<TestInputs, "startedAt" | "secrets"> & {
   readonly json: boolean;
   readonly junit: JunitFile | null;
   /** Whether to print what nodes write to standard error. */
@@ -35,11 +37,17 @@ export type PlanOutput = Omit<TestInputs, "startedAt"> & {
 const storyLinesMax = 12;
 
 /** Returns the exit status for the verdict. */
-export async function runPlan(
+export function runPlan(shell: Shell, plan: TestPlan, output: PlanOutput): Promise<ExitStatus> {
+  const secrets = secretsOfTest(shell, plan, { ...output, programFolder: output.experiment?.folder });
+  return withoutSecrets(shell, secrets, (discreet) => runAndStore(discreet, plan, { ...output, secrets }));
+}
+
+async function runAndStore(
   shell: Shell,
   plan: TestPlan,
-  { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput,
+  { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput & Pick<TestInputs, "secrets">,
 ): Promise<ExitStatus> {
+  const { secrets } = inputs;
   const startedAt = new Date();
   const interruption = shell.noteInterruption();
   const progress = showProgress(shell.err, inputs.name, plan);
@@ -51,11 +59,12 @@ export async function runPlan(
     );
   };
   const addSuite =
-    junit && ((testRun: ReportedRun) => junit.add(testRunSuite(testRun, inputs.name, shell.commandLine)));
+    junit && ((testRun: ReportedRun) => junit.add(testRunSuite(testRun, inputs.name, secrets.hide(shell.commandLine))));
   const watcher: TestWatcher = {
     ...progress,
-    onPassed: addSuite,
-    openJournal: (testRun) => openTestJournal(folder, testRun, { ...inputs, startedAt }, shell),
+    onPassed: addSuite && ((testRun) => addSuite(secrets.hideIn(testRun))),
+    onEnd: (_run, logFolder) => folder && storeLogs(folder, logFolder, shell),
+    openJournal: (testRun, logFolder) => openTestJournal(folder, testRun, logFolder, { ...inputs, startedAt }, shell),
     onMessage,
     write: (text: string) => {
       progress.clear();
@@ -70,14 +79,18 @@ export async function runPlan(
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };
   const folder = openTestFolder({ ...inputs, startedAt }, shell);
-  const finished = await executeTest(plan, watcher, folder?.path).catch((error: unknown) => {
+  const recorded = await executeTest(plan, watcher).catch((error: unknown) => {
     folder?.abandon();
     throw error;
   });
   progress.clear();
-  const { options = inputs.options, command } = repetitionOf(finished.result, inputs.words, inputs.options) ?? {};
-  const path = folder && storeTestRun(folder, finished, { ...inputs, options, startedAt }, shell);
-  const repeat = command ?? (path && storeFaults(shell, path, finished, { ...inputs, settings: plan.settings }));
+  const finished = secrets.hideIn(recorded);
+  const { options = inputs.options, command } =
+    repetitionOf(recorded.result, secrets.hideIn({ words: inputs.words }).words, inputs.options) ?? {};
+  const path =
+    folder && storeTestRun(folder, { finished: recorded, shown: finished }, { ...inputs, options, startedAt }, shell);
+  const repeat =
+    command ?? (folder && path && storeFaults(shell, folder, recorded, { ...inputs, settings: plan.settings }));
   if (json) {
     shell.out.write(`${stringifyExact({ ...testDocument(finished), repeat, run: path }, 2)}\n`);
   } else {

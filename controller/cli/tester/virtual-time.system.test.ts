@@ -37,7 +37,7 @@ test("a race across a file operation is found, and a run with the label 7 replay
   expect(await testIds(racy)).toMatchObject({ verdict: "invalid", ...repeats });
   expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
   const record = join(folder, "runs/latest/run.json");
-  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 10', '"format": 7'));
+  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 11', '"format": 7'));
   expect(JSON.parse((await adrift(["replay", "latest", "--json"])).out).fingerprints.now).toBe("755c98455efde3f5");
 });
 

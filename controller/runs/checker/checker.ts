@@ -19,6 +19,8 @@ export type FileQuestion = Question & { readonly workload?: WorkloadName };
 export type Job = {
   readonly name: string;
   readonly question: FileQuestion;
+  /** The working folder, whose variables a stored run may need. */
+  readonly folder: string;
   readonly run?: string | undefined;
   readonly modelPath?: string | undefined;
 };

@@ -23,8 +23,11 @@ import { bodyText } from "../../tester/verdict/body-text.ts";
 import { judgeWithLosses } from "../../tester/verdict/losses.ts";
 import { runFiles } from "../run-folder.ts";
 import { testVerdictSchema } from "../schemas.ts";
+import { Restorer } from "../secrets/restore.ts";
+import { Secrets } from "../secrets/secrets.ts";
 import { readFrom, readJson, readRecord } from "../stored-run.ts";
 import { workloadSettingsOf } from "../tester/settings.ts";
+import { projectOf } from "../tester/test-secrets.ts";
 import type { Job } from "./checker.ts";
 import type { JudgeEvents } from "./model-file.ts";
 
@@ -34,6 +37,24 @@ const stored = { isStored: true } as const;
 
 /** @throws {UserError} if the question does not suit the history, or its run cannot be read; and as `judgeEvents` does */
 export function judgeStored(read: AnyHistory | CallHistory, job: Job, judgeEvents: JudgeEvents): AnyVerdict {
+  if (read.format !== "calls") return judgeWithRun(read, job, judgeEvents);
+  const record = orElse(() => (job.run === undefined ? null : readRecord(job.run)), null);
+  const { programFolder, words = [] } = record?.kind === "program" ? record : {};
+  const project = projectOf(job.folder, programFolder, words);
+  const restorer = new Restorer(project);
+  const calls = restorer.restore(read.calls);
+  const judged = judgeWithRun({ ...read, calls }, job, judgeEvents);
+  const verdict = calls === read.calls ? judged : new Secrets(project).hideIn(judged);
+  // A model may look into a secret, so a verdict on placeholders counts only where the run confirms it.
+  if (restorer.isComplete || verdict.verdict === (verdictOfRun(job.run) ?? "valid")) return verdict;
+  return undecided(`The model may need what the history lacks. ${restorer.advice()}`);
+}
+
+function verdictOfRun(path: string | undefined) {
+  return path && readJson(path, runFiles.verdict, testVerdictSchema.pick({ verdict: true })).verdict;
+}
+
+function judgeWithRun(read: AnyHistory | CallHistory, job: Job, judgeEvents: JudgeEvents): AnyVerdict {
   const { run } = job;
   if (job.question.workload !== undefined && read.format !== "calls") {
     throw new UserError(`${job.name} is not a history of adrift test, so it has no workload. Leave out --workload.`);
@@ -44,7 +65,7 @@ export function judgeStored(read: AnyHistory | CallHistory, job: Job, judgeEvent
   const testRun = ofRun(readTestRun);
   const judged = read.format === "calls" ? judgeCalls(read.calls, job, testRun, judgeEvents) : judgeEvents(read);
   const verdict = testRun?.mayLackCalls && judged.verdict === "invalid" ? { ...doubted(judged), checks: [] } : judged;
-  const own = ofRun((path) => readJson(path, runFiles.verdict, testVerdictSchema.pick({ verdict: true })).verdict);
+  const own = ofRun(verdictOfRun);
   if (own === undefined || own === verdict.verdict) return verdict;
   return { ...verdict, notes: [...verdict.notes, `The run itself is ${own}: its ${runFiles.verdict} has the reason.`] };
 }

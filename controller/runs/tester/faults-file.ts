@@ -1,6 +1,5 @@
 /** Leaves the faults of a failing run of `--nemesis` in its folder, as an experiment. A shrunk run adds its requests. */
 
-import { writeFileSync } from "node:fs";
 import { join, relative, sep } from "node:path";
 import { Document } from "yaml";
 import { messageOf } from "../../../device/errors.ts";
@@ -15,25 +14,26 @@ import type { ReportedRun } from "../../tester/report/figures.ts";
 import { variantOf } from "../../tester/shrink/variant.ts";
 import type { TestPlan } from "../../tester/test.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
+import { type RunFolder, runFiles } from "../run-folder.ts";
 import type { TestOptions } from "./test-options.ts";
 
 type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };
 
 /** Returns the command that runs the experiment; `null` if there is none. */
-export function storeFaults(shell: Shell, runFolder: string, testRun: ReportedRun, test: Test): string | null {
+export function storeFaults(shell: Shell, folder: RunFolder, testRun: ReportedRun, test: Test): string | null {
   const { judged, result, realTime } = testRun;
   const isOfModel = test.options.model !== undefined && realTime === null;
   // What all runs of a series have broken together, such as a share of answers, no single one repeats.
   if (testRun.series?.joined !== undefined) return null;
   if (judged.verdict !== "invalid" || !(isOfModel || (result.drawn ?? []).length > 0)) return null;
   const { bench } = test.options;
-  const path = join(runFolder, "faults.yaml");
+  const path = join(folder.path, runFiles.faults);
   const name = relative(shell.folder, path);
   const command = `${adrift} ${commandText(["run", name, ...(bench === undefined ? [] : ["--bench", bench])])}`;
-  const experiment = experimentText(testRun, test, relative(runFolder, shell.folder).replaceAll(sep, "/"));
+  const experiment = experimentText(testRun, test, relative(folder.path, shell.folder).replaceAll(sep, "/"));
   const text = `# The faults of a failing run. Delete lines of "faults" and "stops" to find those that matter.\n# ${withoutFetching(command)}\n${experiment}`;
   try {
-    writeFileSync(path, text);
+    folder.addYaml(runFiles.faults, text);
     // Some options have wider limits than an experiment.
     parseProgramExperiment(text, name);
     return command;

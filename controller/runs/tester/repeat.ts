@@ -12,7 +12,7 @@ import { adrift, asCalled } from "../../base/invocation.ts";
 import { type Shell, UserError } from "../../base/shell.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
-import { parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
+import { type ProgramExperiment, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
 import { predates } from "../../tester/plan/settings.ts";
 import type { Draw } from "../../tester/plan/swarm.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
@@ -28,17 +28,23 @@ import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
 import { Comparison, type Difference } from "../comparison.ts";
 import { runFiles } from "../run-folder.ts";
 import { requestScriptSchema, testVerdictSchema } from "../schemas.ts";
+import { variablesIn } from "../secrets/placeholder.ts";
+import { Restorer } from "../secrets/restore.ts";
+import { Secrets } from "../secrets/secrets.ts";
 import { parseLines, readJson, type StoredTestRun } from "../stored-run.ts";
 import { planOfFile } from "./file-plan.ts";
 import { findProgram, planOf } from "./plan.ts";
 import { type NodeReplay, replayNode } from "./replay-node.ts";
 import type { TestOptions } from "./test-options.ts";
+import { projectOf, secretsOfTest, withoutSecrets } from "./test-secrets.ts";
 
 /** A repeated test run. `isSame` is `null` if it was interrupted. */
 export type RepeatedTestRun = {
   readonly result: RecordedRun;
   readonly differences: readonly Difference[];
   readonly isSame: boolean | null;
+  /** The variables whose values the stored events had, and those of them that are not set. */
+  readonly variables: { readonly used: readonly string[]; readonly missing: readonly string[] };
 };
 
 type StoredScript = RequestScript & { readonly variant?: Variant | undefined; readonly draw?: Draw | undefined };
@@ -53,14 +59,27 @@ export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promi
     onProgress: () => undefined,
     isInterrupted: () => interruption.isRequested,
   };
-  const script = scriptOfStored(testRun);
-  const plan = planOfStored(shell, testRun, script);
+  const restorer = restorerOf(shell, testRun);
+  const { record, script, experiment } = restorer.require({
+    record: { ...testRun.record, commandLine: "" },
+    script: scriptOfStored(testRun),
+    experiment:
+      testRun.experiment &&
+      parseProgramExperiment(testRun.experiment.text, testRun.experiment.name, testRun.experiment),
+  });
+  const plan = planOfStored(shell, { ...testRun, record }, script, experiment);
+  const secrets = secretsOfTest(shell, plan, record);
   const settings = { ...plan.settings, baseline: script.baseline ?? [], storedFormat: testRun.record.format };
-  const { result: repeated } = await executeTest({ ...plan, settings }, watcher);
+  const { result: repeated } = await withoutSecrets(shell, secrets, () => executeTest({ ...plan, settings }, watcher));
   const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
-  const differences = result.interrupted ? [] : compare(testRun, result);
+  const differences = result.interrupted ? [] : compare(testRun, result, secrets);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
-  return { result, differences, isSame };
+  const used = variablesIn(testRun.events);
+  return { result, differences, isSame, variables: { used, missing: used.filter((name) => !restorer.has(name)) } };
+}
+
+function restorerOf({ folder }: Shell, { record }: StoredTestRun): Restorer {
+  return new Restorer(projectOf(folder, record.programFolder, record.words, record.options["beforeEach"]));
 }
 
 /** Gives a node its stored messages again. A `program` replaces the stored one. @throws {NodeFailure} if it fails */
@@ -85,7 +104,10 @@ export async function repeatNode(
   const folder = resolve(shell.folder, record.programFolder ?? "");
   const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];
   if (!ids.includes(node)) throw new UserError(`There is no node "${node}" in this run. It had ${ids.join(", ")}.`);
-  const { bin, words } = program.length > 0 ? { words: program } : { bin: options.bin, words: record.words };
+  const restorer = restorerOf(shell, testRun);
+  const { bin, words } =
+    program.length > 0 ? { words: program } : restorer.require({ bin: options.bin, words: record.words });
+  const secrets = new Secrets(projectOf(shell.folder, record.programFolder, words));
   if (bin === undefined && isModule(words, folder)) {
     throw new UserError(
       `${words[0]} exports a function, so no node can be repeated alone. "${adrift} replay ${commandText([testRun.path])}" repeats the whole run.`,
@@ -100,14 +122,17 @@ export async function repeatNode(
       node,
       ids,
       seed: record.seed,
-      events,
+      events: restorer.require(
+        events.filter((each) => each.kind !== "message" || [each.by, each.message.dest].includes(node)),
+      ),
       keepsTurns: record.fingerprint !== null,
       storedFormat: record.format,
     };
-    const onErrorLine = (_node: string, line: string) => shell.err.write(`${line}\n`);
+    const onErrorLine = (_node: string, line: string) => shell.err.write(`${secrets.hide(line, "foreign")}\n`);
     const tools = { cleanup, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const withData = new DataDirectories(cleanup).commandFor(node, command);
-    return await replayNode(recorded, withData, tools);
+    const { same, difference } = await withoutSecrets(shell, secrets, () => replayNode(recorded, withData, tools));
+    return { same, difference: secrets.hideIn(difference) };
   } finally {
     await cleanup.release();
   }
@@ -139,23 +164,31 @@ function withStoredErrors(result: RecordedRun, testRun: StoredTestRun): Recorded
   return { ...result, events, fingerprint: fingerprintOf(events) };
 }
 
-function compare({ events }: StoredTestRun, result: RecordedRun): readonly Difference[] {
+function compare({ events }: StoredTestRun, result: RecordedRun, secrets: Secrets): readonly Difference[] {
   const comparison = new Comparison(runFiles.events, events);
   for (const event of result.events) comparison.add(stringifyExact(event));
-  return comparison.finish();
+  return comparison.finish().map((difference) => {
+    const event = result.events[difference.line - 1];
+    return { ...difference, now: event === undefined ? null : stringifyExact(secrets.hideIn(event)) };
+  });
 }
 
 /** Rebuilds the plan of a stored test run. */
-function planOfStored(shell: Shell, testRun: StoredTestRun, script: StoredScript): TestPlan {
+function planOfStored(
+  shell: Shell,
+  testRun: StoredTestRun,
+  script: StoredScript,
+  parsed: ProgramExperiment | null,
+): TestPlan {
   const { record, experiment, bench } = testRun;
   // A model file may have changed or moved, so it is never loaded.
   const workload = record.workload === "model" ? scriptedWorkload(script) : workloads[record.workload];
   const { seed, words, programFolder = "" } = record;
   const isHttp = workload.http !== undefined;
-  if (experiment !== null) {
+  if (experiment !== null && parsed !== null) {
     const program = findProgram({ words, folder: resolve(shell.folder, programFolder), isHttp });
     // The simulator has ignored the settings for the network of boards.
-    const { network: _, ...simulated } = parseProgramExperiment(experiment.text, experiment.name, experiment);
+    const { network: _, ...simulated } = parsed;
     return planOfFile(simulated, experiment.name, bench, program, workload, seed);
   }
   const options = { ...(record.options as TestOptions), seed, runs: 1 };

@@ -11,30 +11,46 @@ import { renderTestReport } from "../../tester/report/html.ts";
 import type { JournalWriter } from "../../tester/run/execute.ts";
 import { type RunFolder, type RunJournal, runFiles } from "../run-folder.ts";
 import type { TestRunRecord } from "../schemas.ts";
+import type { Secrets } from "../secrets/secrets.ts";
 import { finishFolder, openFolder, originOf } from "../store.ts";
-import { storeWrittenFiles } from "./store-files.ts";
+import { followLogs, storeWrittenFiles } from "./store-files.ts";
 
 /** The inputs of a test run. */
 export type TestInputs = Pick<TestRunRecord, "workload" | "words" | "options"> & {
   /** The part of the folder's name after the timestamp. */
   readonly name: string;
   readonly startedAt: Date;
+  readonly secrets: Secrets;
   /** The experiment file, and the folder where its program was looked up. */
   readonly experiment?: { readonly file: TextFile; readonly folder: string };
   /** `null` for a cable between every two nodes. */
   readonly bench: TextFile | null;
 };
 
-/** Creates the folder of a test run before its start, as `openFolder` does. The nodes' logs are written straight into it. */
-export function openTestFolder({ name, startedAt, experiment, bench }: TestInputs, shell: Shell): RunFolder | null {
-  return openFolder({ name, startedAt, bench, experiment: experiment?.file ?? null }, shell);
+/** Creates the folder of a test run before its start, as `openFolder` does. */
+export function openTestFolder(
+  { name, startedAt, experiment, bench, secrets }: TestInputs,
+  shell: Shell,
+): RunFolder | null {
+  return openFolder({ name, startedAt, bench, experiment: experiment?.file ?? null, secrets }, shell);
 }
 
 /** Starts the journal of a run. If that fails, `storeTestRun` reports the error at the end, provided that it persists. */
-export function openTestJournal(folder: RunFolder | null, testRun: ReportedRun, inputs: TestInputs, shell: Shell) {
+export function openTestJournal(
+  folder: RunFolder | null,
+  testRun: ReportedRun,
+  logFolder: string,
+  inputs: TestInputs,
+  shell: Shell,
+): JournalWriter | undefined {
   const [record, verdict] = [recordOf(testRun, inputs, shell), testDocument(testRun)];
   const journal = orElse(() => folder?.openJournal({ record, verdict }), undefined);
-  return journal && testJournal(journal, inputs.workload, verdict);
+  if (folder === null || journal === undefined) return undefined;
+  const [write, copyLogs] = [testJournal(journal, inputs.workload, verdict), followLogs(folder, logFolder)];
+  return (records, untilUs) => {
+    write(records, untilUs);
+    orElse(copyLogs, undefined);
+  };
 }
 
 /** The stored history includes the open calls, since a checker would reject the read of a value whose write is missing. */
@@ -58,10 +74,10 @@ export function testJournal(journal: RunJournal, workload: string, verdict: obje
   };
 }
 
-/** Stores a test run that has ended, as `finishFolder` does. */
+/** Stores a test run that has ended, as `finishFolder` does. `shown` is the same run without its secrets. */
 export function storeTestRun(
   folder: RunFolder,
-  finished: ReportedRun,
+  { finished, shown }: { readonly finished: ReportedRun; readonly shown: ReportedRun },
   inputs: TestInputs,
   shell: Shell,
 ): string | null {
@@ -74,15 +90,15 @@ export function storeTestRun(
     draw: finished.series?.draw,
   };
   for (const event of events) folder.addEvent(event);
-  storeWrittenFiles(folder.path, finished.result.writtenFiles ?? [], shell);
+  storeWrittenFiles(folder, finished.result.writtenFiles ?? [], shell);
   return finishFolder(folder, shell, {
     record,
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,
     verdict: testDocument(finished),
-    report: renderTestReport(finished, { ...record, name: inputs.name }),
+    report: renderTestReport(shown, { ...inputs.secrets.hideIn(record), name: inputs.name }),
     others: {
-      ...(requests !== undefined && { [runFiles.requests]: `${JSON.stringify(requests)}\n` }),
-      ...(logLines.length > 0 && { [runFiles.logs]: logLines.map((line) => `${JSON.stringify(line)}\n`).join("") }),
+      ...(requests !== undefined && { [runFiles.requests]: [requests] }),
+      ...(logLines.length > 0 && { [runFiles.logs]: logLines }),
     },
   });
 }
@@ -90,7 +106,7 @@ export function storeTestRun(
 function recordOf({ result, seed, realTime }: ReportedRun, inputs: TestInputs, shell: Shell): TestRunRecord {
   const { workload, words, options, startedAt, experiment } = inputs;
   return {
-    format: 10,
+    format: 11,
     kind: "program",
     workload,
     words,

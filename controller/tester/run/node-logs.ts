@@ -35,6 +35,7 @@ export class TimedLog {
   }
 }
 
-function logsIn(folder: string): readonly string[] {
+/** The names of the logs in a folder. */
+export function logsIn(folder: string): readonly string[] {
   return readdirSync(folder).filter((name) => /\.log(?:\.before)?$/.test(name));
 }

@@ -58,9 +58,12 @@ export function listProject(folders: readonly string[]): Listing {
   return { root: lister.list(), excess: lister.excess };
 }
 
-/** Whether a path is that of a stored run, or the link to the latest one. */
+/** Whether a path is that of a stored run, the link to the latest one, or the file that keeps them out of Git. */
 export function isStoredRun(path: string): boolean {
-  return basename(dirname(path)) === "runs" && /^(?:\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-|latest$)/.test(basename(path));
+  return (
+    basename(dirname(path)) === "runs" &&
+    /^(?:\d{4}-\d\d-\d\dT\d\d-\d\d-\d\d-|latest$|\.gitignore$)/.test(basename(path))
+  );
 }
 
 class Lister {
