@@ -16,7 +16,7 @@ const {
 } = require("./claims.cjs");
 const { copyUp } = require("./copy-up.cjs");
 const { refuse } = require("./journal.cjs");
-const { absolutePath, isPath, layout, packageCode, redirected, textOf } = require("./layout.cjs");
+const { absolutePath, isPath, layout, redirected, textOf } = require("./layout.cjs");
 
 /**
  * @typedef {object} Target Where a path leads.
@@ -81,7 +81,8 @@ function inOverlayIfNeeded(given, access) {
   const text = textOf(given);
   if (text === "" || noFile.test(text) || (mayDownload && downloads.test(text))) return given;
   // Following the links of each module would slow down every start.
-  if (access.needsCopy === undefined && packageCode.test(text) && !hasClaimedName(text)) return given;
+  if (access.needsCopy === undefined && text.includes(`${sep}node_modules${sep}`) && !hasClaimedName(text))
+    return given;
   const target = findTarget(text, access);
   const { path, stats, rest, isDiverted } = target;
   if (access.needsCopy === storesData && !isOfTest(path) && manifests.test(path))
