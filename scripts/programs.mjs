@@ -9,7 +9,7 @@ import { licenceComment } from "./licences.mjs";
 
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
-const labelMark = "// adrift-label-max 8\n";
+const labelMark = "// adrift-label-max 11\n";
 
 /**
  * Loads `node:http` with `require`. An `import` evaluates all of its exports, and its `WebSocket` loads Node's whole client for

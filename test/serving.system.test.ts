@@ -2,7 +2,7 @@
 
 import { execFileSync, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, writeFileSync } from "node:fs";
 import { connect as connectTcp, type Socket } from "node:net";
 import { join } from "node:path";
 import { expect, onTestFinished, test, vi } from "vitest";
@@ -125,30 +125,58 @@ test.each([
   await expect.poll(async () => (await socketsOf(removed)).length, patience).toBe(3);
 });
 
-test("given an old majority beside a recovered board, then only that board serves, until it is switched off", async () => {
+test("given an old majority that has seen a recovered board, then it stays stopped until the operator goes back to it", async () => {
   const { cwd, client, start, stop, statusOf, socketsOf, expectShut, adrift, ask } = await startCluster();
   const read = () => vi.waitFor(() => client.read("x"), patience);
   await stop(...boards);
   expect(await adrift("recover --config pi-2.yaml --without pi-1 --without pi-3 --yes")).toMatchObject({ status: 0 });
   start("pi-2");
   await vi.waitFor(() => client.write("x", "new"), patience);
+  start("pi-1");
+  await expectShut("pi-1", { replacedBy: "pi-2" });
+  expect([await read(), (await socketsOf("pi-2")).length]).toEqual(["new", 3]);
+
+  // pi-3 never sees the successor itself.
+  await stop("pi-1", "pi-2");
   start("pi-1", "pi-3");
   for (const board of ["pi-1", "pi-3"]) await expectShut(board, { replacedBy: "pi-2" });
-  expect([await read(), (await socketsOf("pi-2")).length]).toEqual(["new", 3]);
-  const { err } = await ask("status");
-  expect(err).toMatch(/^pi-1(?:, pi-3)?: it serves no client/m);
-  expect(err).not.toMatch(/^pi-2: its data/m);
+  expect((await ask("status")).err).toMatch(/^pi-1: it serves no client.*recover\s+--from\s+pi-1/ms);
+
+  await stop("pi-1", "pi-3");
+  const goBack = "recover --config pi-1.yaml --config pi-3.yaml --without pi-2 --yes";
+  expect(await adrift(goBack)).toMatchObject({ status: 1, err: expect.stringContaining("--from") });
+  expect(await adrift(`${goBack} --from pi-1`)).toMatchObject({ status: 0 });
+  start("pi-1", "pi-3");
+  expect(await read()).toBe("old");
+  start("pi-2");
+  await expectShut("pi-2", { replacedBy: expect.any(String) });
 
   await stop("pi-2");
-  expect(await read()).toBe("old");
-
-  await stop("pi-1");
-  renameSync(join(cwd, "pi-1"), join(cwd, "pi-1-old"));
+  renameSync(join(cwd, "pi-2"), join(cwd, "pi-2-old"));
   start("pi-2");
-  await expectShut("pi-3", { replacedBy: "pi-2" });
-  start("pi-1");
-  await expect.poll(() => statusOf("pi-1"), patience).toMatchObject({ founding: (await statusOf("pi-2")).founding });
-  expect(await read()).toBe("new");
+  await expect.poll(() => statusOf("pi-2"), patience).toMatchObject({ founding: (await statusOf("pi-1")).founding });
+});
+
+test.each([
+  ["one board", "--config pi-2.yaml --without pi-1 --without pi-3"],
+  ["three boards", "--config pi-1.yaml --config pi-2.yaml --config pi-3.yaml"],
+])("given a disk from a rehearsed restore onto %s, then the running cluster keeps serving", async (_, where) => {
+  const { cwd, client, start, stop, statusOf, socketsOf, expectShut, adrift, ask } = await startCluster();
+  const rehearsal = join(cwd, "rehearsal");
+  mkdirSync(rehearsal);
+  await configure(rehearsal, `mqtt://${host}:${await reservePort()}`, "push");
+  expect(await ask("backup x.backup")).toMatchObject({ status: 0 });
+  const elsewhere = where.replaceAll("--config ", "--config rehearsal/");
+  expect(await adrift(`restore x.backup ${elsewhere} --yes`)).toMatchObject({ status: 0 });
+
+  await stop("pi-2");
+  renameSync(join(cwd, "pi-2"), join(cwd, "pi-2-own"));
+  renameSync(join(rehearsal, "pi-2"), join(cwd, "pi-2"));
+  start("pi-2");
+  await expect.poll(async () => (await statusOf("pi-1")).strangers, patience).toEqual(["pi-2"]);
+  await expectShut("pi-2", {});
+  await vi.waitFor(() => client.write("x", "new"), patience);
+  for (const board of ["pi-1", "pi-3"]) expect(await socketsOf(board)).toHaveLength(3);
 });
 
 test("given a recovered board that an adoption brings, then it does not start, and the running cluster keeps serving", async () => {

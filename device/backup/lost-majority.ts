@@ -39,9 +39,8 @@ export function checkSameKeys(
 /** Refuses while a board leads, unless `from` is not in its cluster: new boards may have bootstrapped an empty one. */
 export function checkNoLeader({ statuses }: Survey, from?: string, rules: RestoreRules = restoreRules): Refusal | null {
   const [leader] = [...statuses.values()]
-    .filter(
-      ({ role, founding }) => role === "leader" && (from === undefined || statuses.get(from)?.founding === founding),
-    )
+    .filter(({ role, replacedBy }) => role === "leader" && replacedBy === undefined)
+    .filter(({ founding }) => from === undefined || statuses.get(from)?.founding === founding)
     .toSorted((one, other) => other.term - one.term);
   if (leader === undefined || !rules.refuses("workingMajority")) return null;
   return { kind: "workingMajority", leader };
@@ -67,7 +66,7 @@ type Votes = { readonly stopped: readonly Progress[]; readonly older: readonly M
 
 function* refusalsOf(
   survey: Survey,
-  { best, own, isNamed }: Recovery,
+  { best, directories, own, isNamed }: Recovery,
   { stopped, older }: Votes,
   rules: RestoreRules,
 ): Iterable<Refusal> {
@@ -77,14 +76,18 @@ function* refusalsOf(
   const running = runningElsewhere(survey).filter(({ founding = null }) => founding === settledIdOf(best.founding));
   const members = [...stopped, ...running].map(({ member }) => member);
   const intact = members.filter((member) => !older.includes(member));
-  if (hasMajority(configuration, intact)) yield { kind: "intactMajority", members: intact };
+  // One replaced board stops all others, so their majority does not count.
+  const [replacedBy] = directories.flatMap((each) => (each.kind === "used" ? (each.successor?.board ?? []) : []));
+  if (replacedBy !== undefined && !isNamed) yield { kind: "replaced", best, by: replacedBy };
+  if (replacedBy === undefined && hasMajority(configuration, intact)) yield { kind: "intactMajority", members: intact };
 
   const others = members.filter((member) => member !== best.boot.member);
   if (!isNamed && hasMajority(configuration, others)) yield { kind: "doubtedMajority", best };
 
   const unknown = unknownBoards(survey);
   const unseen = membersOn(unknown, configuration);
-  if (hasMajority(configuration, [...intact, ...unseen])) yield { kind: "possibleMajority", unknown };
+  if (unseen.length > 0 && hasMajority(configuration, [...intact, ...unseen]))
+    yield { kind: "possibleMajority", unknown };
 
   const board = running.find((each) => rules.mayHaveBetterLog(each, best));
   if (board !== undefined) yield { kind: "betterLog", board };

@@ -56,7 +56,9 @@ export function chooseCluster(
 ): NewCluster | null {
   const running = [...statuses.values()];
   const stopped = directories.filter((directory) => directory.kind === "used");
-  const lastIndex = Math.max(usedIndex, ...[...running, ...stopped].map((each) => each.lastIndex));
+  // A cluster that was replaced must start above its successor, so that it replaces that in turn.
+  const ofSuccessors = stopped.map(({ successor }) => successor?.founding.lineage?.index ?? 0);
+  const lastIndex = Math.max(usedIndex, ...ofSuccessors, ...[...running, ...stopped].map((each) => each.lastIndex));
   const index = rules.firstIndex(origin.index, lastIndex, origin.timeMs === 0 ? 0 : nowMs - origin.timeMs);
   if (index > firstIndexMax) return null;
   const lastTerm = Math.max(

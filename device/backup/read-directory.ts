@@ -5,7 +5,7 @@ import { isCount, objectOr, parseJson } from "../json.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { type Configuration, type LogIndex, simpleConfiguration, type Term } from "../raft/index.ts";
 import { bootFile, decodeBootRecord, encodeBootRecord } from "../storage/boot-record.ts";
-import type { BootRecord, Disk, OnRecoveredPart } from "../storage/index.ts";
+import type { BootRecord, Disk, Exclusion, OnRecoveredPart } from "../storage/index.ts";
 import { type RecoveryResult, recover } from "../storage/recovery.ts";
 import { attempt, DiskFailure, type Task, wait } from "../storage/task.ts";
 import type { Backup, DirectoryDisks } from "./backup.ts";
@@ -25,6 +25,8 @@ export type UsedDirectory = Place & {
   readonly configuration: Configuration | null;
   /** Whether its board has declared that it lost entries. It then never votes again, but may be the best copy. */
   readonly isIncomplete: boolean;
+  /** Present if another cluster has replaced its own. It then never votes again either. */
+  readonly successor?: Exclusion["successor"];
   readonly lastIndex: LogIndex;
   readonly lastTerm: Term;
   /** See `Storage.progress`. */
@@ -59,8 +61,8 @@ export function* inspectFormatted(name: string, disks: DirectoryDisks): Task<Ins
       const { entries, founding, lastIndex, lastTerm } = log.replay;
       const latest = entries.findLast((entry) => entry.kind === "configuration") ?? snapshot?.snapshot;
       const configuration = latest?.configuration ?? (boot.founders ? simpleConfiguration(boot.founders) : null);
-      const { progress } = log;
-      return { name, disks, kind: "used", boot, founding, configuration, isIncomplete, lastIndex, lastTerm, progress };
+      const state = { isIncomplete, successor: found.exclusion?.successor, progress: log.progress };
+      return { name, disks, kind: "used", boot, founding, configuration, lastIndex, lastTerm, ...state };
     }
   }
 }

@@ -9,7 +9,7 @@ import { boardOf } from "../transport/message-codec.ts";
 /** The part of a board's status that the decisions use. */
 export type RunningBoard = Pick<
   BoardStatus,
-  "member" | "role" | "term" | "lastIndex" | "lastTerm" | "voters" | "founding" | "strangers"
+  "member" | "role" | "term" | "lastIndex" | "lastTerm" | "voters" | "founding" | "strangers" | "replacedBy"
 >;
 
 /** The boards as a command finds them. */
@@ -33,6 +33,8 @@ export type Refusal =
   | { readonly kind: "workingMajority"; readonly leader: RunningBoard }
   /** The best log belongs to a cluster of another name. */
   | { readonly kind: "otherCluster"; readonly best: Survivor; readonly expected: string }
+  /** The cluster of this board has replaced that of the best log. */
+  | { readonly kind: "replaced"; readonly best: Survivor; readonly by: string }
   | { readonly kind: "intactMajority"; readonly members: readonly MemberId[] }
   /** The others are a majority, and only the best log's sightings make them older copies. */
   | { readonly kind: "doubtedMajority"; readonly best: Survivor }

@@ -1,7 +1,7 @@
 /**
  * Keeps a board that an adoption has brought from ending a running cluster.
  *
- * A restored cluster stops the one that it replaces as soon as they meet, even if that has a quorum. An adoption gives a board new
+ * A restored cluster with a quorum stops the one that it replaces for good, even if that has a quorum too. An adoption gives a board new
  * keys and addresses, and so may cause a meeting that no operator has meant. It therefore leaves a note in the log's folder, with
  * the id of the cluster that it has seen running. If it has seen none, the board looks for one itself. With another cluster's data,
  * the board then does not start, and the others never receive its stamp. See decision 0057.

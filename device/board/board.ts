@@ -128,6 +128,7 @@ export class Board {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
         stamp: (board, stamp) => this.#turn.input(() => this.#replica.stampReported(board, stamp)),
         overheardStamp: (board, stamp) => this.#turn.input(() => this.#replica.stampOverheard(board, stamp)),
+        twinStamp: (stamp) => this.#turn.input(() => this.#replica.twinReported(stamp)),
         anyStatus: (status) => obstacles.note(status),
         twin: (place, mustStop) => this.#onTwin(place, mustStop),
         gateway: (message) =>
@@ -234,13 +235,11 @@ export class Board {
     this.#arm();
   }
 
-  /** Transfers leadership, if the board leads, stores a removal that it has just learned of, and disconnects. */
+  /** Transfers leadership, if the board leads, and disconnects. */
   async shutDown(withinMs: number): Promise<void> {
     const { clock, configuration } = this.#settings;
-    // The last third of the time is for closing.
-    const untilMs = performance.now() + (2 * withinMs) / 3;
-    await transferLeadership(this.#replica, clock, configuration.timing.heartbeatMs, untilMs);
-    while (this.#replica.continueStoringRemoval() && performance.now() < untilMs) await pause(5);
+    const untilMs = performance.now() + withinMs;
+    await transferLeadership(this.#replica, clock, configuration.timing.heartbeatMs, untilMs - withinMs / 3);
     this.#isClosed = true;
     this.#publisher.stop();
     this.#timer.stop();

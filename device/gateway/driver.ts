@@ -23,6 +23,8 @@ export type DriverHost = {
   nowUs(): number;
   /** Whether the board may serve clients: see `Replica.whyNotServing`. */
   mayServe(): boolean;
+  /** Called when a port sends bytes to a client. */
+  onServed?(): void;
   /** Passes requests to the leader, after each round of drains; there may be none. May call the driver, except `settle`. */
   forward(requests: readonly Request[]): void;
   /** Sends a message, which the other board passes to its driver's `message`. */
@@ -113,6 +115,7 @@ export class GatewayDriver {
       if (!this.#isOpen) continue;
       // Before the port, which may read further and settle again: later messages must not overtake these.
       for (const message of effects.messages ?? []) this.#host.send?.(protocol, message);
+      if (effects.send.length > 0) this.#host.onServed?.();
       port.execute(effects);
       for (const request of effects.requests) requests.push(request);
     }

@@ -5,7 +5,7 @@ import { decodeCommand, machineOfCommand } from "./log-command.ts";
 import { createMachines } from "./machines.ts";
 
 /** The newest format that this version reads and writes. */
-export const formatMax = 8;
+export const formatMax = 11;
 
 /** The machines that came after format 2, with their first formats. Versions with the label 1 may skip their entries. */
 const firstFormats: ReadonlyMap<string, number> = new Map([

@@ -13,7 +13,6 @@ import type { Running } from "./running.ts";
 export function onWake({ settings, raft, joining, upkeep, guard }: Running): void {
   const nowUs = settings.clock.monotonicUs();
   guard.doubts.wake(nowUs);
-  guard.successors.wake(nowUs);
   raft.tick(nowUs);
   joining.wake(nowUs);
   upkeep.wake(nowUs);

@@ -101,7 +101,11 @@ test("given changes of role, term and leader, then each is published once, and o
 
 test("given the only voter of a cluster that a restore has replaced, then it leaves the requests to the successor", () => {
   const { replica, subscriptions } = startBoard("pi-1", ["pi-1"]);
-  replica.stampOverheard("pi-2", { ...stamp, founding: { id: "b", lineage: { index: 100, roots: null } } });
+  replica.stampOverheard("pi-2", {
+    ...stamp,
+    claim: "quorum",
+    founding: { id: "b", lineage: { index: 100, roots: null } },
+  });
   expect([replica.status.role, subscriptions]).toEqual(["leader", [true, false]]);
 });
 

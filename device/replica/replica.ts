@@ -38,6 +38,8 @@ type Published = Pick<Status, "role" | "term" | "leader"> & {
   readonly whyNotServing: string | null;
   /** The number of removed boards in the stamp. They stop serving when they receive it. */
   readonly removals: number;
+  /** Likewise for a stray disk. */
+  readonly stray?: string | undefined;
 };
 
 /** One board's replica during one boot. Create a new one for the next boot. */
@@ -206,8 +208,7 @@ export class Replica {
     if (this.#damaged !== null) return this.#damaged.probe.nextAtUs;
     if (this.#running === null || this.#stopped !== null) return Number.POSITIVE_INFINITY;
     const { raft, joining, upkeep, guard } = this.#running;
-    const claimsAtUs = Math.min(guard.doubts.nextAtUs, guard.successors.nextAtUs);
-    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, claimsAtUs);
+    return Math.min(raft.nextDeadline(), joining.nextAtUs, upkeep.nextAtUs, guard.doubts.nextAtUs);
   }
 
   /**
@@ -253,13 +254,19 @@ export class Replica {
     else if (this.#damaged === null) this.#earlyStamps.set(board, stamp);
   }
 
-  /** For a shutdown: see `Removal.continueStoring`. */
-  continueStoringRemoval(): boolean {
-    return this.#stopped === null && (this.#running?.guard.removal.continueStoring() ?? false);
+  /** Handles the stamp of another running process under this board's name. */
+  twinReported(stamp: Stamp): void {
+    this.#input(({ guard }) => guard.noteTwin(stamp), null);
+  }
+
+  /** Call when a port has answered a client, which shows that this cluster is in use. */
+  clientServed(): void {
+    this.#running?.guard.successors.noteClient();
   }
 
   /** Handles a request from a client or an operator. */
   request(request: Request | Administration, via: Via): void {
+    if (request.type === "command") this.clientServed();
     this.#input(({ requests }) => requests.handle(request, via), null);
   }
 
@@ -352,12 +359,13 @@ export class Replica {
     const effects = raft.drain();
     if (effects !== null) this.#execute(running, effects);
     this.#saveIdentity(running);
+    this.#saveExclusion(running);
     for (const notice of commitNotices.due(effects?.send ?? [])) this.#settings.wire.send(boardOf(notice.to), notice);
     running.outgoingSnapshots.release();
     if (!raft.isReceivingSnapshot) this.#incomingSnapshot.abandon();
     const leads = raft.role === "leader";
     // The only voter of a replaced cluster stays its leader, and shares the topic of requests with the successor's.
-    const acceptsRequests = leads && running.guard.replacedBy === null;
+    const acceptsRequests = leads && running.guard.successors.successor === undefined;
     if (acceptsRequests !== this.#acceptsRequests) {
       this.#acceptsRequests = acceptsRequests;
       this.#settings.wire.takeRequests(acceptsRequests);
@@ -413,6 +421,15 @@ export class Replica {
     });
   }
 
+  #saveExclusion({ guard, storage }: Running): void {
+    const exclusion = guard.takeUnsavedExclusion();
+    if (exclusion === null) return;
+    storage.saveExclusion(exclusion, (result) => {
+      if (result.ok) this.#input(noInput, null);
+      else this.#stop(result.error.message);
+    });
+  }
+
   readonly #onSaved = ({ raft }: Running, saveId: number): void => {
     this.#settings.observer.saved(saveId);
     this.#held.release(saveId, this.#settings.wire);
@@ -440,10 +457,12 @@ export class Replica {
     const { whyNotServing } = guard;
     const removals = guard.removal.committed?.boards.length ?? 0;
     const hasSameRole = role === last.role && term === last.term && leader === last.leader;
-    if (hasSameRole && whyNotServing === last.whyNotServing && removals === last.removals) return;
+    const { stray } = guard.successors;
+    if (hasSameRole && whyNotServing === last.whyNotServing && removals === last.removals && stray === last.stray)
+      return;
     if (role === "joining" && last.role !== role)
       this.#emit({ type: "joining", member: raft.id, board: this.#settings.board });
-    this.#published = { role, term, leader, whyNotServing, removals };
+    this.#published = { role, term, leader, whyNotServing, removals, stray };
     this.#settings.wire.publishStatus(this.status);
   }
 

@@ -3,8 +3,9 @@
  * continue under its previous identity, because it has lost that identity's votes and acknowledgements.
  */
 
-import { isList, isObject, isText, parseJson, toAsciiJson } from "../json.ts";
+import { isCount, isList, isObject, isText, objectOr, parseJson, toAsciiJson } from "../json.ts";
 import type { MemberId } from "../raft/types.ts";
+import { type Exclusion, excludes, exclusionFormat, parseExclusion } from "./exclusion.ts";
 import { bootKind, bootLabels, firstLabel, sealText, type Unreadable, unsealText } from "./sealed-text.ts";
 
 /** The owner of a disk. */
@@ -27,18 +28,32 @@ const initialMembersFormat = 7;
 export type BootState = (typeof bootStates)[number];
 const bootStates = ["formatting", "formatted", "incomplete"] as const;
 
+/** All that the boot record of a formatted disk holds. */
+export type BootContent = {
+  readonly boot: BootRecord;
+  /** The newest format of the other files. The file's own label is higher for as long as it has an exclusion. */
+  readonly label: number;
+  readonly exclusion?: Exclusion;
+};
+
 /** The result of reading the boot record. */
-export type ReadBootRecord =
-  { readonly kind: "valid"; readonly boot: BootRecord; readonly state: BootState; readonly label: number } | Unreadable;
+export type ReadBootRecord = ({ readonly kind: "valid"; readonly state: BootState } & BootContent) | Unreadable;
 
 /** The name of the boot record's file. */
 export const bootFile = "boot";
 
 /** Encodes the file. */
-export function encodeBootRecord(boot: BootRecord, state: BootState, label = firstLabel): Uint8Array {
+export function encodeBootRecord(
+  boot: BootRecord,
+  state: BootState,
+  label = firstLabel,
+  exclusion: Exclusion = {},
+): Uint8Array {
   const { cluster, board, member, founders } = boot;
-  const text = toAsciiJson({ cluster, board, member, ...(founders && { founders }), state });
-  return sealText(bootKind, `${text}\n`, founders ? Math.max(label, initialMembersFormat) : label);
+  const logLabel = founders ? Math.max(label, initialMembersFormat) : label;
+  const excluded = excludes(exclusion) && { exclusion, logLabel };
+  const text = toAsciiJson({ cluster, board, member, ...(founders && { founders }), state, ...excluded });
+  return sealText(bootKind, `${text}\n`, excluded ? Math.max(logLabel, exclusionFormat) : logLabel);
 }
 
 /** Decodes the file. */
@@ -47,12 +62,13 @@ export function decodeBootRecord(bytes: Uint8Array): ReadBootRecord {
   if (unsealed.kind !== "valid") return unsealed;
   const value = parseJson(unsealed.text);
   const boot = parseBootRecord(value);
-  const written = isObject(value) ? value["state"] : undefined;
+  const { state: written, logLabel: label = unsealed.label, exclusion: excluded = {} } = objectOr(value);
   const state = bootStates.find((each) => each === written);
-  if (boot === null || state === undefined) {
+  const exclusion = parseExclusion(excluded);
+  if (boot === null || state === undefined || exclusion === null || !isCount(label)) {
     return { kind: "unknown", reason: "its checksum is right, but this version does not know its content" };
   }
-  return { kind: "valid", boot, state, label: unsealed.label };
+  return { kind: "valid", boot, state, label, ...(excludes(exclusion) && { exclusion }) };
 }
 
 /** Parses a boot record; `null` if `value` is not one. */

@@ -2,6 +2,7 @@
 
 export type { BootRecord } from "./boot-record.ts";
 export type { Disk, DiskError, DiskResult, DiskRoom, Done, SegmentDisk } from "./disk.ts";
+export type { Exclusion } from "./exclusion.ts";
 export { declareIncomplete, formatStorage } from "./format.ts";
 export { openStorage } from "./open.ts";
 export { initialHardState } from "./replay.ts";

@@ -7,6 +7,7 @@ import { createMachines } from "../machine/machines.ts";
 import { simpleConfiguration } from "../raft/index.ts";
 import { decodeBootRecord } from "./boot-record.ts";
 import { openStorage } from "./open.ts";
+import { bootKind, bootLabels, sealText, unsealText } from "./sealed-text.ts";
 import { batch, boot, formattedDisk, openReady, save } from "./storage.fixture.ts";
 
 const options = { labels: contentLabels };
@@ -91,14 +92,30 @@ test.each([
   }
 });
 
-test("given a label that a caller has asked for, then it is written once, and never falls", () => {
+test("given an exclusion, then one write stores it with its label, which is lower again once it is cleared", () => {
   const disk = formattedDisk();
   const { storage } = openReady(disk, options);
-  for (const labelMin of [5, 5, 4]) save(disk, storage, { labelMin });
+  const fileLabel = () => unsealText(bootKind, disk.files.get("boot"), bootLabels).label;
+  const exclusion = { removal: { index: 5, term: 1 }, successor: { board: "pi-2", founding: { id: "b" } } };
+  disk.journal.length = 0;
+  storage.saveExclusion(exclusion, () => undefined);
+  disk.settle();
+  expect([disk.journal, fileLabel()]).toEqual([["replace boot"], 11]);
   save(disk, storage, { entries: [entryFor("cache", 1)] });
-  expect([openReady(disk, options).storage.label, openReady(disk).storage.label]).toEqual([5, 5]);
-  expect(disk.journal.filter((line) => line === "replace boot")).toHaveLength(1);
+  const reopened = openReady(disk, options).storage;
+  expect([reopened.exclusion, reopened.label, fileLabel()]).toEqual([exclusion, 3, 11]);
+  reopened.saveExclusion({}, () => undefined);
+  disk.settle();
+  expect([openReady(disk, options).storage.exclusion, fileLabel()]).toEqual([{}, 3]);
 });
+
+test.each([7, { removal: { index: 5 } }, { successor: { board: "pi-2" } }])(
+  "given the exclusion %j in a boot record, then it is not taken for none",
+  (exclusion) => {
+    const bytes = sealText(bootKind, JSON.stringify({ ...boot, state: "formatted", exclusion }), 11);
+    expect(decodeBootRecord(bytes).kind).toBe("unknown");
+  },
+);
 
 test("given a label that cannot be stored, then its content is not written, and all later saves fail", () => {
   const disk = formattedDisk();

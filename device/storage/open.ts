@@ -4,7 +4,7 @@ import { joinBytes } from "../bytes.ts";
 import { formatOfIdentity } from "../cluster-identity.ts";
 import { type Disk, type Done, orElse } from "./disk.ts";
 import { removeFiles } from "./files.ts";
-import { labelFor, raiseLabel } from "./labelling.ts";
+import { labelFor, storeBootRecord } from "./labelling.ts";
 import { MemberStorage } from "./member-storage.ts";
 import { encodeRecord } from "./record.ts";
 import { recover, type ValidDisk } from "./recovery.ts";
@@ -39,7 +39,7 @@ export function openStorage(
     repair(
       disk,
       found,
-      label === found.label ? finish : orElse(finish, () => raiseLabel(disk, found.boot, label, finish)),
+      label === found.label ? finish : orElse(finish, () => storeBootRecord(disk, { ...found, label }, finish)),
     );
   });
 }

@@ -1,7 +1,7 @@
 /** Reads a disk and decides whether it has everything that was ever acknowledged. Changes nothing. */
 
 import type { Snapshot } from "../raft/types.ts";
-import { type BootRecord, bootFile, decodeBootRecord } from "./boot-record.ts";
+import { type BootContent, type BootRecord, bootFile, decodeBootRecord } from "./boot-record.ts";
 import type { Disk, DiskError } from "./disk.ts";
 import { marksFile, type SortedFiles, sortFiles } from "./files.ts";
 import { LogReader, type LogTail, unknownFormat } from "./log-reader.ts";
@@ -24,11 +24,8 @@ import type { Damage, OnRecoveredPart, Opened, StorageIdentity } from "./storage
 export type RecoveryResult = Exclude<Opened, { readonly kind: "ready" }> | ValidDisk;
 
 /** The contents of a disk on which nothing is missing. */
-export type ValidDisk = {
+export type ValidDisk = BootContent & {
   readonly kind: "valid";
-  readonly boot: BootRecord;
-  /** That of the boot record. */
-  readonly label: number;
   readonly log: LogReader;
   readonly tail: LogTail;
   readonly snapshot: FoundSnapshot | null;
@@ -76,7 +73,7 @@ class Recovery {
   readonly #files: SortedFiles;
   readonly #onPart: OnRecoveredPart;
   readonly #done: (result: RecoveryResult) => void;
-  #label = firstLabel;
+  #stored: Omit<BootContent, "boot"> = { label: firstLabel };
 
   constructor(disk: Disk, files: SortedFiles, onPart: OnRecoveredPart, done: (result: RecoveryResult) => void) {
     this.#disk = disk;
@@ -97,7 +94,7 @@ class Recovery {
       if (record.kind === "unknown") return done(unknownFormat(bootFile, record.reason));
       if (record.kind === "broken") return done(damaged(bootFile, record.reason, null));
       const { boot, state } = record;
-      this.#label = record.label;
+      this.#stored = record;
       const refusal = checkIdentity(boot, identity);
       if (refusal !== null) return done({ kind: "refused", file: bootFile, reason: refusal });
       if (state === "formatting") return done({ kind: "empty" });
@@ -134,7 +131,7 @@ class Recovery {
     const fitting = this.#files.snapshots.filter(({ index, term }) => log.replay.termAt(index) === term);
     const readNewest = (firstDamage: Damage | null): void => {
       const finish = (found: FoundSnapshot | null) =>
-        this.#done(conclude({ boot, label: this.#label }, this.#files, log, found, firstDamage));
+        this.#done(conclude({ ...this.#stored, boot }, this.#files, log, found, firstDamage));
       const file = fitting.pop()?.file;
       if (file === undefined) finish(null);
       else this.#readSnapshot(file, log, finish, (damage) => readNewest(firstDamage ?? damage));
@@ -222,7 +219,7 @@ class Recovery {
 }
 
 function conclude(
-  { boot, label }: Pick<ValidDisk, "boot" | "label">,
+  { boot, label, exclusion }: BootContent,
   files: SortedFiles,
   log: LogReader,
   snapshot: FoundSnapshot | null,
@@ -246,6 +243,7 @@ function conclude(
     kind: "valid",
     boot,
     label,
+    ...(exclusion && { exclusion }),
     log,
     tail,
     snapshot,

@@ -22,7 +22,7 @@ export const firstLabel = 1;
 /** The kind of the boot record, whose label stands for the whole disk. */
 export const bootKind = "adrift-boot";
 /** The labels of a boot record that this version knows. */
-export const bootLabels: readonly number[] = [firstLabel, 3, 4, 5, 6, 7, 8];
+export const bootLabels: readonly number[] = [firstLabel, 3, 4, 5, 6, 7, 8, 11];
 
 const kinds = [bootKind, "adrift-boot-number", "adrift-snapshot", "adrift-peers"];
 

@@ -7,6 +7,7 @@ import type { ClusterIdentity } from "../cluster-identity.ts";
 import type { Entry, HardState, Snapshot, SnapshotPart, StatePart } from "../raft/types.ts";
 import type { BootRecord } from "./boot-record.ts";
 import type { DiskError, Done } from "./disk.ts";
+import type { Exclusion } from "./exclusion.ts";
 
 /** The board that opens a disk. The disk's boot record must have the same cluster and board. */
 export type StorageIdentity = { readonly cluster: string; readonly board: string };
@@ -77,8 +78,6 @@ export type SaveBatch = {
   readonly hardState: HardState | null;
   /** The cluster's new identity. It is durable no earlier than the hard state, and no later than snapshot and entries. */
   readonly founding?: ClusterIdentity;
-  /** Raises the label to this format, for content that the caller then writes to a file of its own. */
-  readonly labelMin?: number;
   /** Entries without a gap. Existing entries from the first one's index on are replaced (§3.5). */
   readonly entries: readonly Entry[];
   /** Parts of a snapshot from the leader, in order. Part 0 starts a new one. */
@@ -108,8 +107,10 @@ export type StorageStatistics = {
 export interface Storage {
   /** The durable identity of the cluster; `null` before the first. */
   readonly founding: ClusterIdentity | null;
-  /** The durable label: the newest format that the disk may hold. */
+  /** The durable label: the newest format that the log and the snapshots may hold. */
   readonly label: number;
+  /** The durable reasons not to serve. */
+  readonly exclusion: Exclusion;
   /** The number of the last durable record that changed anything. It is lower only in an older copy of this disk. */
   readonly progress: number;
 
@@ -121,6 +122,9 @@ export interface Storage {
    * Throws if the entries leave a gap in the log, which is a programming error.
    */
   save(batch: SaveBatch, done: Done<null>): void;
+
+  /** Replaces the exclusion, in one atomic write. After a failure, the board must stop. */
+  saveExclusion(exclusion: Exclusion, done: Done<null>): void;
 
   /**
    * Stores the board's own snapshot of an applied entry. Then removes the entries that it covers, except the last

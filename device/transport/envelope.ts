@@ -167,7 +167,7 @@ export type BoardStatus = {
   readonly boards?: readonly string[];
   /** The boards that claim to have seen a later state of its data directory. It takes no part while there are any. */
   readonly doubtedBy?: readonly string[];
-  /** A board of the cluster that has replaced its own. It takes no part while there is one. */
+  /** A board of the cluster that has replaced its own. It takes no part, from format 11 on for good. */
   readonly replacedBy?: string;
   /** Present while it serves no client because an operator has removed it. */
   readonly isRemoved?: true;

@@ -1,6 +1,6 @@
 /** What a board states about its data directory with each status, and with each payload to another board: see decision 0048. */
 
-import { type ClusterIdentity, parseIdentity } from "../cluster-identity.ts";
+import { type ClusterIdentity, identityPattern, parseIdentity } from "../cluster-identity.ts";
 import type { LogIndex, MemberId, Term } from "../raft/types.ts";
 import type { Fields } from "./fields.ts";
 
@@ -21,14 +21,20 @@ export type Stamp = {
   readonly witnessed?: readonly MemberId[];
   /** The boards that an operator has removed, as of a committed entry. Omitted if there are none. */
   readonly removed?: EntryId & { readonly boards: readonly string[] };
-  /** Present while the sender sees a board of a cluster that replaces its own. */
-  readonly successor?: Successor;
+  /** Present while a quorum of the sender's restored cluster runs. `alone`: it has one voter, which has had no client since its start. */
+  readonly claim?: (typeof claims)[number];
+  /** The id of a cluster that is `alone`, and must stop because the sender's is healthy. */
+  readonly stray?: string;
+  /** The cluster that has replaced the sender's. Releases before format 11 name any restored board that they see, without `isFinal`. */
+  readonly successor?: Successor & { readonly isFinal?: true };
 };
+
+const claims = ["quorum", "alone"] as const;
 
 /** Identifies an entry of one cluster's log. */
 export type EntryId = { readonly index: LogIndex; readonly term: Term };
 
-/** A running board of a restored cluster. */
+/** A board of the cluster that serves in place of another. */
 export type Successor = { readonly board: string; readonly founding: ClusterIdentity };
 
 /** How long a stamp counts as current. Boards publish one each second, so this outlasts the restart of a process. */
@@ -50,6 +56,8 @@ export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
     ...(fields.has("isNewFounder") && fields.boolean("isNewFounder") && { isNewFounder: true }),
     ...(fields.has("witnessed") && { witnessed: fields.members("witnessed") }),
     ...(fields.has("removed") && { removed: readRemoved(fields.object("removed")) }),
+    ...(fields.has("claim") && { claim: fields.oneOf("claim", claims) }),
+    ...(fields.has("stray") && { stray: fields.matching("stray", identityPattern, "the id of a cluster") }),
     ...(fields.has("successor") && { successor: readSuccessor(fields.object("successor")) }),
   };
   return { stamp };
@@ -59,8 +67,9 @@ function readRemoved(fields: Fields): Required<Stamp>["removed"] {
   return { boards: fields.members("boards"), index: fields.whole("index"), term: fields.whole("term") };
 }
 
-function readSuccessor(fields: Fields): Successor {
+function readSuccessor(fields: Fields): Required<Stamp>["successor"] {
   const founding = parseIdentity(fields.value("founding"));
   if (founding === null) fields.fail("founding", "the identity of a cluster");
-  return { board: fields.name("board"), founding: founding ?? { id: "" } };
+  const isFinal = fields.has("isFinal") && fields.boolean("isFinal");
+  return { board: fields.name("board"), founding: founding ?? { id: "" }, ...(isFinal && { isFinal }) };
 }

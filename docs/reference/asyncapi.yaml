@@ -359,8 +359,10 @@ components:
           description: The boards that an operator has removed, as of a committed entry.
           type: object
           required: [boards, index, term]
+        claim: { description: Present while a quorum of the sender's restored cluster runs., enum: [quorum, alone] }
+        stray: { description: The id of a restored cluster with one disk that must stop., type: string }
         successor:
-          description: A board that the sender sees, and whose cluster replaces the sender's.
+          description: A board of the cluster that has replaced the sender's.
           type: object
           required: [board, founding]
 
@@ -935,7 +937,7 @@ components:
           description: The boards that its board.yaml lists. Missing before format 7.
           $ref: "#/components/schemas/members"
         replacedBy:
-          description: A board of the cluster that has replaced this board's. It takes no part while there is one.
+          description: A board of the cluster that has replaced this board's. It takes no part.
           type: string
         isRemoved: { description: Present while it serves no client because an operator has removed it., const: true }
         doubtedBy:

@@ -64,6 +64,7 @@ export class BoardPorts implements Ports {
     this.driver = new GatewayDriver(driven, {
       nowUs: () => board.monotonicUs,
       mayServe: () => board.replica?.whyNotServing === null,
+      onServed: () => board.replica?.clientServed(),
       send,
       get: (protocol, request) => {
         const { gateway } = ports.find((each) => each.gateway.protocol === protocol) ?? {};

@@ -123,5 +123,26 @@ export const operatorMutants: readonly Mutant[] = [
       memberRules: { ...memberRules, isOutnumbered: (strangers, _replaced, boards) => 2 * strangers > boards },
     },
   },
+  {
+    name: "yields-to-a-stray-disk",
+    section: "§3.8",
+    consequence: "One disk from a rehearsed restore stops a healthy cluster for good.",
+    decision: "took one disk of a restored cluster for a successor with a quorum",
+    laws: { ...lawful, memberRules: { ...memberRules, yieldsTo: () => true } },
+  },
+  {
+    name: "ignores-a-reported-successor",
+    section: "§3.8",
+    consequence: "A majority of a replaced cluster serves, because only another board has seen the successor.",
+    decision: "ignored another member's report that their cluster was replaced",
+    laws: { ...lawful, memberRules: { ...memberRules, takesReportedSuccessor: () => false } },
+  },
+  {
+    name: "stops-before-it-stores-why",
+    section: "§3.8",
+    consequence: "A removed or replaced board closes its ports, and opens them again after a power cut.",
+    decision: "stopped serving before the reason was on its disk",
+    laws: { ...lawful, memberRules: { ...memberRules, exclusionInEffect: (_durable, latest) => latest } },
+  },
   ...recordMutants,
 ];

@@ -7,8 +7,8 @@ import { surveyOf } from "./cluster-state.ts";
 import { damageLog } from "./disk-faults.ts";
 import { hasKey } from "./ledger.ts";
 import { type RackDirectory, second, statusesUs } from "./rack.ts";
-import type { RackOperator } from "./rack-operator.ts";
-import { restore } from "./restores.ts";
+import type { Acknowledged, RackOperator } from "./rack-operator.ts";
+import { planCluster, restore, writeDirectories } from "./restores.ts";
 
 /** A majority of the data directories dies, while one survivor is behind. The operator tries new directories, and then recovers. */
 export function recover(operator: RackOperator): void {
@@ -60,10 +60,28 @@ export function recoverByMistake(operator: RackOperator): void {
   operator.start(minority);
 }
 
+/** The operator goes back to the stopped boards of a replaced cluster, with `--from`. */
+export function recoverReplaced(
+  operator: RackOperator,
+  directories: readonly RackDirectory[],
+  acknowledged: Acknowledged,
+): void {
+  operator.story.push("goes back to the replaced cluster");
+  const verdict = decide(operator, directories, true);
+  if (verdict.refusal !== null)
+    operator.fail({ invariant: "a recovery finds its survivor", detail: `it refuses with "${verdict.refusal.kind}"` });
+  const saved = readBackup(operator, verdict, directories, acknowledged, new Set());
+  const founders = directories.map(({ board }) => board.name);
+  const restored = writeDirectories(operator, saved, planCluster(operator, saved, founders, directories), second);
+  operator.begin(restored, saved);
+  operator.start(restored);
+}
+
 /** Stops these boards, and runs the command's checks on their data directories. */
 function decide(
   operator: RackOperator,
   directories: readonly RackDirectory[],
+  isNamed = false,
 ): Chosen & { readonly refusal: Refusal | null } {
   const { rack } = operator;
   const rules = operator.laws.restoreRules;
@@ -76,7 +94,7 @@ function decide(
   const chosen = choose(operator, own);
   const refusal =
     checkNoLeader(survey, undefined, rules) ??
-    rack.complete(checkRecovery(survey, { ...chosen, own, isNamed: false }, rules)).refusal ??
+    rack.complete(checkRecovery(survey, { ...chosen, own, isNamed }, rules)).refusal ??
     checkNoSecondCluster(survey, own, rules);
   return { ...chosen, refusal };
 }

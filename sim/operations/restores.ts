@@ -121,7 +121,8 @@ function meetSuccessor(operator: RackOperator, directories: readonly RackDirecto
   }
 }
 
-function planCluster(
+/** Chooses the identity and the first index of a cluster on these boards. */
+export function planCluster(
   operator: RackOperator,
   saved: Saved,
   founders: readonly string[],
@@ -140,7 +141,7 @@ function planCluster(
 }
 
 /** Writes the initial members' data directories, and cuts their power after `durationUs`. */
-function writeDirectories(
+export function writeDirectories(
   operator: RackOperator,
   { backup }: Saved,
   next: NewCluster,

@@ -8,6 +8,7 @@ import { copyBack, editList, tryFormerDirectory, update } from "./actions.ts";
 import { type Saved, takeBackup } from "./backups.ts";
 import { harmAnyDisk } from "./disk-faults.ts";
 import { createTopics } from "./event-log-topics.ts";
+import { glimpseSuccessor, returnAfterRemoval, tryStrayDisk } from "./exclusions.ts";
 import type { Ledger } from "./ledger.ts";
 import { changeMembers, removeDeadBoard } from "./membership.ts";
 import { RackOperator, ScenarioEnded } from "./rack-operator.ts";
@@ -96,4 +97,5 @@ function act(operator: RackOperator, kind: keyof typeof actionsPerScenario): voi
     settle(operator);
     if (random.chance(1, 3)) tryFormerDirectory(operator);
   }
+  random.pick([tryStrayDisk, glimpseSuccessor, returnAfterRemoval])(operator);
 }

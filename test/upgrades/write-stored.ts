@@ -103,8 +103,9 @@ async function recordRestoredRack(): Promise<void> {
     await adrift("backup", "services.backup");
     await adrift("restore", "services.backup", "--yes");
     await adrift("members", "remove", "pi-3", "--yes");
-    const peers = join(dataOf(running, "pi-3"), "log/peers");
-    await until("pi-3 stores its removal", async () => readFileSync(peers, "utf8").includes('"removal"') || null);
+    const files = ["log/boot", "log/peers"].map((file) => join(dataOf(running, "pi-3"), file));
+    const isStored = () => files.some((file) => readFileSync(file, "utf8").includes('"removal"'));
+    await until("pi-3 stores its removal", async () => isStored() || null);
     for (const board of ["pi-3", "pi-1"]) await addStopped(running, "restored", board);
     const anna = await running.connect("anna");
     await until("pi-2 compacts its log", async () => {

@@ -52,7 +52,7 @@ function addRestoreOptions(command: Command): Command {
         .argParser(namesOption)
         .conflicts("data"),
     )
-    .option("--from <board>", "if the boards hold data from different clusters, continue this board's cluster")
+    .option("--from <board>", "continue this board's cluster, even if it was replaced or other boards hold another one")
     .option("--above <token>", "a fencing token or zxid that all new ones must exceed", tokenOption)
     .option("--abandon", "abort an interrupted restore or recovery, and keep the previous data")
     .option("--dry-run", "print what would be done, and change no data")

@@ -80,6 +80,7 @@ export class Gateways {
     this.driver = new GatewayDriver([...this.#open], {
       nowUs: settings.nowUs,
       mayServe: () => settings.replica().whyNotServing === null,
+      onServed: () => settings.replica().clientServed(),
       forward: (requests) => this.#forward(requests),
       send: (protocol, message) => settings.links.sendToGateway(protocol, message),
       get: (protocol, request) => {

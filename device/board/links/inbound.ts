@@ -37,7 +37,7 @@ export type InboundHandlers = PeerHandlers & {
   /** The status of a board that this one does not list, from any broker. */
   unlistedStatus?(status: StatusEnvelope): void;
   /** The status of another listed board, from a broker that is not its inbox. */
-  distantStatus?(status: StatusEnvelope, broker: string): void;
+  distantStatus?(status: StatusEnvelope, broker: string, isRetained: boolean): void;
   time?(time: BrokerTime, broker: string): void;
 };
 
@@ -133,7 +133,7 @@ export class Inbound {
       return;
     }
     if (inboxes.get(board) !== broker) {
-      handlers.distantStatus?.(status, broker);
+      handlers.distantStatus?.(status, broker, isRetained);
       return;
     }
     const latest = this.#statuses.get(board);

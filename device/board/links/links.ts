@@ -25,7 +25,7 @@ import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { Inbound } from "./inbound.ts";
 import { InboxAddresses, reachableAddress } from "./inbox-addresses.ts";
-import { OlderBoards } from "./older-boards.ts";
+import { OlderBoards, stampOf } from "./older-boards.ts";
 import type { OwnBroker } from "./own-broker.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
 import { ReplyRoutes } from "./reply-routes.ts";
@@ -62,8 +62,10 @@ export type LinksHandlers = {
   peer(messages: readonly PeerMessage[], stamp: Stamp | null): void;
   /** A running board has published its stamp; `null` for an earlier release. */
   stamp(board: BoardId, stamp: Stamp | null): void;
-  /** A stamp has arrived in a retained status, or from a board that is missing from `boards`. */
+  /** A stamp has arrived in a retained status, from a board that is missing from `boards`, or past its board's inbox. */
   overheardStamp(board: BoardId, stamp: Stamp): void;
+  /** Another running process has published its stamp under this board's name. */
+  twinStamp(stamp: Stamp): void;
   /** Another board has published its status. It may be missing from `boards`. */
   anyStatus(status: StatusEnvelope): void;
   readonly twin: TwinsSettings["onTwin"];
@@ -154,10 +156,18 @@ export class Links {
         status: (status, isRetained) => this.#onStatus(status, isRetained),
         unlistedStatus: (status) => {
           handlers.anyStatus(status);
-          if (status.stamp !== undefined) handlers.overheardStamp(status.from, status.stamp);
+          this.#overhear(status);
         },
-        distantStatus: (status, broker) => this.#addresses.note(status, broker),
-        ownStatus: (status, isRetained) => this.twins.note(status, isRetained),
+        distantStatus: (status, broker, isRetained) => {
+          this.#addresses.note(status, broker);
+          // The inbox of a board that has just started may still be out of reach.
+          if (!isRetained && (status.stamp?.claim ?? status.stamp?.stray) !== undefined) this.#overhear(status);
+        },
+        ownStatus: (status, isRetained) => {
+          const stamp = isRetained || status.life === this.twins.life ? undefined : stampOf(status);
+          if (stamp !== undefined) handlers.twinStamp(stamp);
+          this.twins.note(status, isRetained);
+        },
         peer: (messages, from, stamp) => {
           if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
           this.#peers.received(from, messages);
@@ -365,13 +375,19 @@ export class Links {
   }
 
   #onStatus(status: StatusEnvelope, isRetained: boolean): void {
-    const { from, online, stamp } = status;
+    const { from, online } = status;
+    const stamp = stampOf(status);
     this.#sameReplication.note(status);
     this.#settings.handlers.anyStatus(status);
-    if (isRetained && stamp !== undefined) this.#settings.handlers.overheardStamp(from, stamp);
+    if (isRetained) this.#overhear(status);
     // A retained status may be from before all data directories were restored together.
     if (isRetained || !online) return;
     if (stamp !== undefined || !this.#reads(from, identityFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
+  }
+
+  #overhear(status: StatusEnvelope): void {
+    const stamp = stampOf(status);
+    if (stamp !== undefined) this.#settings.handlers.overheardStamp(status.from, stamp);
   }
 
   #linkOf(via: Via): Link | undefined {

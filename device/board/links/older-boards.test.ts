@@ -6,7 +6,7 @@ import { contentLabels } from "../../machine/labels.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
 import type { PeerMessage } from "../../transport/protocol.ts";
-import { type Abilities, OlderBoards } from "./older-boards.ts";
+import { type Abilities, OlderBoards, stampOf } from "./older-boards.ts";
 
 const machines = ["kv", "tree", "newer"];
 const numbers = { client: "anna", session: 1, request: 1, firstPending: 1, timeMs: 0 };
@@ -97,4 +97,14 @@ test.each([
   const { older } = cluster(inUse);
   const members = simpleConfiguration(["current", "off"]);
   expect(machines.filter((machine) => older.whyNotApplicable(commandFor(machine), members) === null)).toEqual(usable);
+});
+
+test.each([
+  [8, { leader: "pi-2" }, "quorum"],
+  [8, { leader: null }, undefined],
+  [8, { leader: "pi-2", replacedBy: "pi-3" }, undefined],
+  [11, { leader: "pi-2" }, undefined],
+])("given a restored board of format %i with the status %j, then its claim is %s", (formatMax, status, claim) => {
+  const stamp = { member: "pi-2", founding: { id: "b", lineage: { index: 100, roots: ["a"] } } };
+  expect(stampOf({ formatMax, status, stamp }).claim).toBe(claim);
 });

@@ -11,10 +11,12 @@ import { decodeCommand } from "../../machine/log-command.ts";
 import { refusalName } from "../../machine/refusal.ts";
 import type { Configuration, Entry } from "../../raft/index.ts";
 import type { BoardId } from "../../replica/identity.ts";
+import { exclusionFormat } from "../../storage/exclusion.ts";
 import type { StatusEnvelope } from "../../transport/envelope.ts";
 import { asChunkReply } from "../../transport/format-1.ts";
 import { boardsOf } from "../../transport/message-codec.ts";
 import { needsUpdate, type PeerMessage } from "../../transport/protocol.ts";
+import type { Stamp } from "../../transport/stamp.ts";
 
 type Command = { readonly machine: string; readonly command: Json };
 
@@ -117,6 +119,13 @@ export class OlderBoards {
     this.#reported.add(reason);
     return reason;
   }
+}
+
+/** The stamp in a status. A restored board of a release before claims shows its quorum by having a leader. */
+export function stampOf(envelope: StatusEnvelope): Stamp | undefined {
+  const { stamp, status } = envelope;
+  if (stamp?.founding?.lineage === undefined || formatReadBy(envelope) >= exclusionFormat) return stamp;
+  return status?.leader && status.replacedBy === undefined ? { ...stamp, claim: "quorum" } : stamp;
 }
 
 /** The newest format of its machines that a board reads. Up to format 3, each machine has only one. */

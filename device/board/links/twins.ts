@@ -4,7 +4,7 @@
  * with its own name and another life, it answers with a notice that names that life and states its own seniority.
  *
  * A process stops only after the other has answered it, so a status that a broker retains from a dead process stops nothing. Both
- * compare the same values, so they agree on which one stays: the one whose cluster has replaced the other's, then the one with a
+ * compare the same values, so they agree on which one stays: the one whose cluster is not replaced, then the one with a
  * leader, then the one that more boards count as a member, then the older one. See decision 0048.
  *
  * For example, pi-2 has followed a leader for an hour when a clone of its card boots. The clone sees pi-2's status and, having no
@@ -102,8 +102,8 @@ export class Twins {
 
 /** 1 if the own cluster has replaced the other process's, -1 for the reverse, and otherwise 0. */
 function compareClusters(own: ClusterIdentity | null, { stamp, formatMax = 0 }: StatusEnvelope): number {
-  // Both processes must come to the same result, and an earlier release compares only seniorities.
-  if (stamp === undefined || formatMax < lineageFormat) return 0;
+  // Both processes must come to the same result. Only releases of format 8 let a restored disk win by its identity alone.
+  if (stamp === undefined || formatMax !== lineageFormat) return 0;
   if (own !== null && directoryRules.replaces(own, stamp.founding)) return 1;
   return stamp.founding !== null && directoryRules.replaces(stamp.founding, own) ? -1 : 0;
 }

@@ -13,7 +13,7 @@
 
 import { settledIdOf } from "../../cluster-identity.ts";
 import type { Raft } from "../../raft/index.ts";
-import type { BootRecord, Storage } from "../../storage/index.ts";
+import type { BootRecord, Exclusion, Storage } from "../../storage/index.ts";
 import { boardOf } from "../../transport/message-codec.ts";
 import type { PeerMessage, WentBack } from "../../transport/protocol.ts";
 import type { Stamp } from "../../transport/stamp.ts";
@@ -55,6 +55,8 @@ export class DirectoryGuard {
   readonly #life: number;
   readonly #started: number;
   readonly #firstCommitIndex: number;
+  /** The exclusion that is stored, or on its way to the disk. */
+  #exclusion: Exclusion;
 
   constructor(
     raft: Raft,
@@ -64,8 +66,9 @@ export class DirectoryGuard {
   ) {
     this.identity = new IdentityAgreement(raft, settings, formats, storage.founding);
     this.doubts = doubts;
-    this.removal = new Removal(raft, { storage, witness, formats }, settings);
-    this.successors = new Successors(settings);
+    this.removal = new Removal(raft, storage, witness, settings);
+    this.successors = new Successors(raft, storage, settings);
+    this.#exclusion = storage.exclusion;
     this.#hasInitialMembers = boot.founders !== undefined;
     this.#raft = raft;
     this.#storage = storage;
@@ -79,14 +82,13 @@ export class DirectoryGuard {
   get stamp(): Stamp {
     const stamp = this.#directoryStamp;
     const removed = this.removal.committed;
-    const successor = this.#isReplaceable ? this.successors.seenOf(stamp.founding) : null;
-    if (removed === undefined && successor === null) return stamp;
-    return { ...stamp, ...(removed && { removed }), ...(successor && { successor }) };
+    return Object.assign(stamp, removed && { removed }, this.successors.stampFields(stamp.founding));
   }
 
-  /** A running board of the cluster that has replaced this one; otherwise `null`. */
+  /** A board of the cluster that has replaced this one, from the moment at which that is durable; otherwise `null`. */
   get replacedBy(): BoardId | null {
-    return this.#isReplaceable ? (this.successors.knownOf(this.identity.founding)?.board ?? null) : null;
+    const { exclusionInEffect } = this.#settings.memberRules;
+    return exclusionInEffect(this.#storage.exclusion.successor, this.successors.successor)?.board ?? null;
   }
 
   /** Whether the data directory belongs to a cluster. Any other directory may still join the successor. */
@@ -108,10 +110,15 @@ export class DirectoryGuard {
   /** Why clients must get no answer from this data directory, by any protocol; otherwise `null`. */
   get whyNotServing(): string | null {
     if (this.doubts.exist) return "another board has seen a later state of this board's card";
-    if (this.replacedBy !== null) return "a restore or a recovery has replaced this board's cluster";
+    if (this.replacedBy !== null)
+      return `another cluster has replaced this board's, which stays stopped unless you run "adrift recover --from ${this.#settings.board}"`;
+    if (this.successors.awaitsAnswer) return "this board's restored cluster has just met the one that it would replace";
     if (this.removal.isRemoved) return "an operator has removed this board from the members";
     const { memberRules, boards } = this.#settings;
-    const isOutsider = memberRules.isOutnumbered(this.strangers.size, this.#replacedStrangers.size, boards.length);
+    // Without a quorum, this disk of a restored cluster has replaced nothing.
+    const replaces = this.#replacedStrangers.size > 0 && this.successors.claimOf(this.identity.founding) !== undefined;
+    const replaced = replaces ? this.#replacedStrangers.size : 0;
+    const isOutsider = memberRules.isOutnumbered(this.strangers.size, replaced, boards.length);
     return isOutsider ? "this board's card belongs to another cluster of the same name" : null;
   }
 
@@ -131,17 +138,37 @@ export class DirectoryGuard {
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
     if (this.#raft.lastIndex === 0) this.#noteData(board, theirs);
-    return stamp === null || this.#isUpToDate(board, stamp) ? "fits" : "outdated";
+    if (stamp !== null && !this.#isUpToDate(board, stamp)) return "outdated";
+    this.successors.notePeer(board, theirs);
+    return "fits";
   }
 
   /** Notes the successors and removals in a stamp, which may be an old one. Returns whether it is from this cluster. */
   noteReports(board: BoardId, stamp: Stamp): boolean {
     const own = this.#directoryStamp;
-    this.successors.note(board, stamp);
-    if (!this.#settings.memberRules.isSameCluster(own, stamp)) return false;
+    const isSameCluster = this.#settings.memberRules.isSameCluster(own, stamp);
+    if (!this.#isReplaceable) this.successors.noteBeforeJoining(board, stamp);
+    else if (!isSameCluster) this.successors.noteStranger(board, stamp, own.founding);
+    else if (stamp.successor !== undefined) this.successors.noteReport(stamp, this.#isOlderCopy(stamp));
+    if (!isSameCluster) return false;
     this.identity.complete(stamp.founding);
     this.removal.note(stamp, own);
     return true;
+  }
+
+  /** Notes the stamp of another process under this board's name. A copy of this data directory has nothing to report. */
+  noteTwin(stamp: Stamp): void {
+    if (!this.#settings.memberRules.isSameCluster(this.#directoryStamp, stamp))
+      this.noteReports(this.#settings.board, stamp);
+  }
+
+  /** The exclusion, once after each change. The caller saves it, and it takes effect when it is durable. */
+  takeUnsavedExclusion(): Exclusion | null {
+    const removal = this.removal.report;
+    const { successor } = this.successors;
+    if (removal === this.#exclusion.removal && successor === this.#exclusion.successor) return null;
+    this.#exclusion = { ...(removal && { removal }), ...(successor && { successor }) };
+    return this.#exclusion;
   }
 
   /** Whether the core may get a message from a data directory with this stamp. */
@@ -172,6 +199,7 @@ export class DirectoryGuard {
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
     this.#withData.delete(board);
+    this.successors.gone(board);
   }
 
   #noteStranger(board: BoardId, theirs: Stamp): void {
@@ -185,7 +213,7 @@ export class DirectoryGuard {
 
   /** Whether this data directory has no cluster yet, and the sender's has a successor. */
   #wouldJoinReplaced(stamp: Stamp | null): boolean {
-    return !this.#isReplaceable && this.successors.knownOf(stamp?.founding ?? null) !== null;
+    return !this.#isReplaceable && this.successors.hasSeenSuccessorOf(stamp?.founding ?? null);
   }
 
   #noteData(board: BoardId, { founding, isBlank }: Stamp): void {
@@ -195,17 +223,22 @@ export class DirectoryGuard {
   }
 
   #isUpToDate(board: BoardId, stamp: Stamp): boolean {
-    const { memberRules, wire, clock } = this.#settings;
-    const founding = settledIdOf(this.identity.founding);
-    if (founding === null) return true;
-    const seen = this.#witness.sightingsIn(founding).get(stamp.member);
-    if (seen !== undefined && seen.life !== stamp.life && memberRules.hasGoneBack(stamp.started, seen.saved)) {
+    const { wire, clock } = this.#settings;
+    if (settledIdOf(this.identity.founding) === null) return true;
+    if (this.#isOlderCopy(stamp)) {
       // The stamp may also be a late one of a process that has ended. Its successor ignores the notice.
       wire.send(board, { type: "wentBack", from: this.#raft.id, to: stamp.member, life: stamp.life });
       return false;
     }
     if (!this.doubts.exist) this.#witness.note(stamp, clock.monotonicUs());
     return true;
+  }
+
+  /** Whether this board has seen a later state of the sender's data directory than its process started with. */
+  #isOlderCopy({ member, life, started }: Stamp): boolean {
+    const founding = settledIdOf(this.identity.founding);
+    const seen = founding === null ? undefined : this.#witness.sightingsIn(founding).get(member);
+    return seen !== undefined && seen.life !== life && this.#settings.memberRules.hasGoneBack(started, seen.saved);
   }
 
   get #saved(): number {

@@ -38,7 +38,7 @@ test.each([
   ["c", "unlisted", /is a member.*of b,.*members remove c/, { a: leads, b: { boards: ["a", "b"] } }],
   ["c", "removed", /members add c/, { a: withoutC, c: {} }],
   ["c", "removed", /serves no client/, { c: { isRemoved: true } }],
-  ["a", "replaced", /cluster of b.*untouched.*To go back/, { a: { replacedBy: "b" } }],
+  ["a", "replaced", /cluster of b.*untouched.*"recover --from a"/, { a: { replacedBy: "b" } }],
   ["c", "demoted", /members add c/, { a: { ...withoutC, learners: ["c"] }, c: {} }],
   ["c", "tooOld", /deploy c/, { a: { ...leads, strangers: ["c"], tooOld: ["c"] }, c: {} }],
   ["a", "majorityAbsent", /b, c cannot be reached.*Start/, { a: {} }],

@@ -92,13 +92,13 @@ export function strangersOf(board: BoardId, statuses: Statuses): readonly BoardI
   return [...statuses.keys()].filter((other) => keepsOut(board, other) || keepsOut(other, board));
 }
 
-function ofSuccessor({ own }: View): Found {
+function ofSuccessor({ board, own, spell }: View): Found {
   if (own?.replacedBy === undefined) return null;
-  const what = `it serves no client, because the restored or recovered cluster of ${own.replacedBy} has replaced its own. Its data is untouched`;
+  const what = `it serves no client, because the cluster of ${own.replacedBy} has replaced its own. Its data is untouched`;
   const cure =
-    "To let it join the new cluster, stop it, move its data directory aside and start it. Keep that directory: it may have writes that the new cluster lacks. " +
-    "To go back to the old cluster instead, stop all boards of the new one, and move their data directories aside.";
-  return { kind: "replaced", what, cure };
+    "To let it join that cluster, stop it, move its data directory aside and start it. Keep that directory: it may have writes that the other cluster lacks.";
+  const lastResort = `To put this board's data back into service instead, run "${spell("recover", "--from", board)}".`;
+  return { kind: "replaced", what, cure, lastResort };
 }
 
 function ofDirectory({ own, best, spell }: View): Found {

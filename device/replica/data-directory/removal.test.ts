@@ -2,6 +2,7 @@ import { expect, test } from "vitest";
 import { contentLabels } from "../../machine/labels.ts";
 import { simpleConfiguration } from "../../raft/index.ts";
 import { MemoryDisk } from "../../storage/memory-disk.fixture.ts";
+import { sealText } from "../../storage/sealed-text.ts";
 import { stampValidUs } from "../../transport/stamp.ts";
 import { startBoard } from "../board.fixture.ts";
 import { defaultReplicaOptions } from "../options.ts";
@@ -66,6 +67,7 @@ test("given a longer log of a deposed leader, then the report still counts", () 
   const board = startFollower();
   append(board, [all, all, all], 1);
   board.replica.stampReported("pi-2", { ...plain, removed: { ...reporting.removed, term: 2 } });
+  board.disk.settle();
   expect(board.replica.waiting).toEqual({ isRemoved: true });
 });
 
@@ -93,39 +95,53 @@ test("given another board's removal, then the stamp names it only when it is com
   expect(board.replica.guard.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
 });
 
-test.each([
-  [7, {}],
-  [8, { isRemoved: true }],
-])("given members that read format %i, then the label stays at that, and a restart finds %j", (format, stored) => {
+test("given a report, then the board serves until one write has stored it, whatever the members' formats", () => {
   const { replica, disk } = startFollower();
-  replica.formats.common = () => format;
+  replica.formats.common = () => 7;
+  disk.journal.length = 0;
   replica.stampReported("pi-2", reporting);
-  expect(replica.waiting).toEqual({ isRemoved: true });
+  expect(replica.whyNotServing).toBeNull();
   disk.settle();
+  expect([replica.waiting, disk.journal]).toEqual([{ isRemoved: true }, ["replace boot"]]);
   const restarted = startBoard("pi-1", boards, disk).replica;
-  expect([restarted.formats.inUse(), restarted.waiting]).toEqual([format, stored]);
+  expect([restarted.formats.inUse(), restarted.waiting]).toEqual([7, { isRemoved: true }]);
 });
 
-test("given a disk that fails to raise the label, then the removal is not stored, since an earlier release would ignore it", () => {
-  const peersDisk = new MemoryDisk();
-  const { disk } = startFollower();
-  const options = { ...defaultReplicaOptions, storage: { labels: contentLabels } };
-  const { replica } = startBoard("pi-1", boards, disk, options, { peersDisk });
-  peersDisk.settle();
+test("given the entry of its own removal, then the board serves until that is durable", () => {
+  const { replica, disk } = startFollower();
+  append({ replica, disk: { settle: () => undefined } }, [all, without("pi-1")]);
+  expect(replica.whyNotServing).toBeNull();
+  disk.settle();
+  expect(replica.waiting).toEqual({ isRemoved: true });
+});
+
+test("given a disk that fails to store the removal, then the board stops", () => {
+  const { replica, disk } = startFollower();
   disk.error = { kind: "failed", message: "The disk is broken." };
-  for (const _ of [1, 2]) {
-    replica.stampReported("pi-2", reporting);
-    disk.settle();
-  }
-  expect([replica.waiting, peersDisk.journal]).toEqual([{ isRemoved: true }, []]);
+  replica.stampReported("pi-2", reporting);
+  disk.settle();
+  expect(replica.status.role).toBe("stopped");
+});
+
+test("given a removal that format 8 has stored, then it lasts, and ends when the board is added again", () => {
+  const { disk } = startFollower();
+  const stored = { founding: "a", members: [], removal: { index: 2, term: 1 } };
+  disk.files.set("peers", sealText("adrift-peers", JSON.stringify(stored)));
+  startBoard("pi-1", boards, disk).replica.stampReported("pi-2", { ...reporting, saved: 5 });
+  disk.settle();
+  const board = startBoard("pi-1", boards, disk);
+  expect(board.replica.waiting).toEqual({ isRemoved: true });
+  append(board, [all, without("pi-1"), all]);
+  expect(board.replica.waiting).toEqual({});
 });
 
 test("given a report that arrives while the disk is read, then it counts from the start", () => {
   const peersDisk = new MemoryDisk();
-  const { replica } = startBoard("pi-1", boards, startFollower().disk, undefined, { peersDisk });
+  const { replica, disk } = startBoard("pi-1", boards, startFollower().disk, undefined, { peersDisk });
   replica.stampReported("pi-2", reporting);
   replica.stampReported("pi-3", null);
   peersDisk.settle();
+  disk.settle();
   expect(replica.waiting).toEqual({ isRemoved: true });
 });
 
@@ -135,9 +151,11 @@ test.each([
 ])("given an old report, then it still counts while %s", (_, meanwhile) => {
   const board = startFollower();
   board.replica.stampReported("pi-2", reporting);
+  board.disk.settle();
   board.pass(stampValidUs + 1);
   meanwhile(board);
   board.replica.stampReported("pi-3", { ...plain, member: "pi-3" });
+  board.disk.settle();
   expect(board.replica.waiting).toEqual({ isRemoved: true });
 });
 
@@ -147,5 +165,6 @@ test("given a committed removal, then one status is published at once, from whic
   for (const _ of [1, 2]) append(board, [all, without("pi-3")]);
   expect(board.statuses).toHaveLength(1);
   board.replica.stampReported("pi-2", { ...plain, removed: { ...reporting.removed, index: 3 } });
+  board.disk.settle();
   expect(board.statuses).toHaveLength(2);
 });

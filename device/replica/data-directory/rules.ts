@@ -37,6 +37,21 @@ function replaces({ id, lineage }: ClusterIdentity, former: ClusterIdentity | nu
   return isRelated && (lineage.index === formerIndex ? id > former.id : lineage.index > formerIndex);
 }
 
+/** A disk of a restore may be a stray one. Only a running quorum ends a cluster, and a single disk never ends a healthy one. */
+function yieldsTo(claim: Stamp["claim"], isHealthy: boolean): boolean {
+  return claim === "quorum" || (claim === "alone" && !isHealthy);
+}
+
+/** One member that has seen the successor stops the others. A copy of its disk or a former member's may have been anywhere. */
+function takesReportedSuccessor(isMember: boolean, isOlderCopy: boolean): boolean {
+  return isMember && !isOlderCopy;
+}
+
+/** A board that stopped serving before the reason is durable would serve again after a power cut. */
+function exclusionInEffect<Reason>(durable: Reason, _latest: Reason): Reason {
+  return durable;
+}
+
 /** A board among a majority of strangers has the wrong data directory, unless its cluster has replaced theirs. */
 function isOutnumbered(strangers: number, replacedStrangers: number, boards: number): boolean {
   return 2 * (strangers - replacedStrangers) > boards;
@@ -76,6 +91,9 @@ function formatOfMember(reported: number | undefined, inUse: number): number {
 export const directoryRules = {
   isSameCluster,
   replaces,
+  yieldsTo,
+  takesReportedSuccessor,
+  exclusionInEffect,
   isOutnumbered,
   hasGoneBack,
   maySettleIdentity,

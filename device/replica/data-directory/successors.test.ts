@@ -1,7 +1,8 @@
 import { expect, test } from "vitest";
 import { type ClusterIdentity, lineageOf } from "../../cluster-identity.ts";
 import { contentLabels } from "../../machine/labels.ts";
-import { stampValidUs } from "../../transport/stamp.ts";
+import { formatStorage } from "../../storage/index.ts";
+import { MemoryDisk } from "../../storage/memory-disk.fixture.ts";
 import { startBoard } from "../board.fixture.ts";
 import { defaultReplicaOptions } from "../options.ts";
 import { directoryRules } from "./rules.ts";
@@ -53,34 +54,111 @@ test("a restore replaces no unrelated cluster, and one without an identity only 
   expect(directoryRules.replaces(restored("c", 100, null), null)).toBe(true);
 });
 
-test("given a board that sees its successor, then it changes no file, and serves again when that has been gone for a while", () => {
+const claiming = (board: string, claim?: string) => ({ ...stampOf(board, successor), ...(claim && { claim }) });
+const report = { successor: { board: "pi-9", founding: successor, isFinal: true } };
+const command = { type: "command", client: "c", session: 1, request: 1, firstPending: 1, machine: "kv", command: {} };
+
+/** pi-1 as the leader and only voter of this cluster. */
+function startAlone(founding: ClusterIdentity) {
+  const disk = new MemoryDisk();
+  formatStorage(disk, { cluster: "c", board: "pi-1", member: "pi-1" }, () => undefined, founding);
+  disk.settle();
+  return startBoard("pi-1", ["pi-1"], disk);
+}
+
+/** Passes stamps to a board, and returns the board by which it is replaced afterwards. */
+function replacedAfter({ replica, disk }, ...stamps) {
+  for (const stamp of stamps) replica.stampReported(stamp.member, stamp);
+  disk.settle();
+  return replica.waiting.replacedBy;
+}
+
+test("given a successor with a quorum, then the board stays stopped when that is gone, and after a restart", () => {
   const board = startMemberOf(old);
-  const { replica, disk, pass } = board;
-  const files = structuredClone(disk.files);
-  replica.stampReported("pi-3", stampOf("pi-3", successor));
-  follow(board, "pi-2", old, 2);
-  replica.boardGone("pi-3");
-  expect([replica.waiting, replica.status.leader, disk.files]).toEqual([{ replacedBy: "pi-3" }, null, files]);
-  expect(replica.whyNotServing).toContain("replaced");
-  pass(stampValidUs);
-  replica.wake();
-  follow(board, "pi-2", old, 2);
-  expect([replica.whyNotServing, replica.status.leader]).toEqual([null, "pi-2"]);
+  expect(replacedAfter(board, claiming("pi-3", "quorum"))).toBe("pi-3");
+  board.replica.boardGone("pi-3");
+  for (const each of [board, startBoard("pi-1", boards, board.disk)]) {
+    each.runFor(11_000_000);
+    follow(each, "pi-2", old, 2);
+    expect([each.replica.status.leader, each.replica.guard.stamp.successor?.isFinal]).toEqual([null, true]);
+    expect(each.replica.whyNotServing).toContain("adrift recover --from pi-1");
+  }
 });
 
-test("given that only another member sees the successor, then this one stops too, but does not repeat the report", () => {
-  const other = startMemberOf(old).replica;
-  other.stampOverheard("pi-9", stampOf("pi-9", successor));
-  const { replica } = startMemberOf(old);
-  replica.stampReported("pi-2", { ...other.guard.stamp, member: "pi-2" });
-  expect([replica.waiting, replica.guard.stamp.successor]).toEqual([{ replacedBy: "pi-9" }, undefined]);
-  replica.stampReported("pi-2", stampOf("pi-2", old));
-  expect(replica.whyNotServing).toBeNull();
+test("given a disk of a restore without a quorum, then the board keeps serving and changes no file", () => {
+  const board = startMemberOf(old);
+  const files = structuredClone(board.disk.files);
+  expect([replacedAfter(board, claiming("pi-3")), board.disk.files]).toEqual([undefined, files]);
+});
+
+test("given a restored board, then it claims a quorum only while a majority of its voters runs", () => {
+  const { replica, pass } = startMemberOf(successor);
+  const claims = [replica.guard.stamp.claim];
+  for (const end of [() => replica.boardGone("pi-2"), () => pass(5_000_000)]) {
+    replica.stampReported("pi-2", stampOf("pi-2", successor));
+    claims.push(replica.guard.stamp.claim);
+    end();
+    claims.push(replica.guard.stamp.claim);
+  }
+  expect(claims).toEqual([undefined, "quorum", undefined, "quorum", undefined]);
+});
+
+test("given a restored board without a quorum among old boards, then it does not serve", () => {
+  const board = startMemberOf(successor);
+  replacedAfter(board, stampOf("pi-2", old), stampOf("pi-3", old));
+  expect(board.replica.whyNotServing).toContain("another cluster of the same name");
+});
+
+test.each([
+  ["a member", [{ ...stampOf("pi-2", old), ...report }], "pi-9"],
+  ["a former member", [{ ...stampOf("pi-7", old), ...report }], undefined],
+  ["another cluster", [{ ...stampOf("pi-2", { id: "f" }), ...report }], undefined],
+  ["format 8", [{ ...stampOf("pi-2", old), successor: { board: "pi-9", founding: successor } }], undefined],
+  [
+    "an older copy of a member",
+    [
+      { ...stampOf("pi-2", old), saved: 9 },
+      { ...stampOf("pi-2", old), life: 2, ...report },
+    ],
+    undefined,
+  ],
+])("given that %s reports a successor, then only a member counts", (_, stamps, replacedBy) => {
+  expect(replacedAfter(startMemberOf(old), ...stamps)).toBe(replacedBy);
+});
+
+test.each([
+  ["has run with its own pi-3", ["pi-3", "pi-2"], undefined, "b"],
+  ["has started without pi-3", ["pi-2"], "pi-3", undefined],
+  ["has no quorum", [], "pi-3", undefined],
+])("given a cluster that %s, and a restored pi-3 that is alone, then one of them stops", (_, peers, by, stray) => {
+  const board = startMemberOf(old);
+  replacedAfter(board, ...peers.map((peer) => stampOf(peer, old)));
+  expect([replacedAfter(board, claiming("pi-3", "alone")), board.replica.guard.stamp.stray]).toEqual([by, stray]);
+});
+
+test("given a restored board that is alone, then it waits for the old cluster's answer, and stops for good as a stray disk", () => {
+  const board = startAlone(successor);
+  board.replica.request(command, 0);
+  const running = { ...stampOf("pi-2", old), saved: 9 };
+  replacedAfter(board, running);
+  expect([board.replica.guard.stamp.claim, board.replica.whyNotServing]).toEqual(["alone", expect.any(String)]);
+  expect(replacedAfter(board, { ...running, stray: "b" })).toBe("pi-2");
+  const { replica } = startBoard("pi-1", ["pi-1"], board.disk);
+  expect([replica.waiting, replica.guard.stamp.claim]).toEqual([{ replacedBy: "pi-2" }, undefined]);
+});
+
+test("given a restored only voter that has had clients, then it claims a quorum, and is no stray disk", () => {
+  const board = startAlone(successor);
+  board.replica.request(command, 0);
+  board.runFor(2_000_000);
+  expect(replacedAfter(board, { ...stampOf("pi-2", old), saved: 9, stray: "b" })).toBeUndefined();
+  expect([board.replica.guard.stamp.claim, board.replica.whyNotServing]).toEqual(["quorum", null]);
 });
 
 test("given a board that has joined the successor, then it stores format 8, and serves among a majority of old boards", () => {
   const { replica } = startMemberOf(successor);
-  for (const board of ["pi-2", "pi-3"]) replica.stampReported(board, stampOf(board, old));
+  replica.stampReported("pi-2", stampOf("pi-2", successor));
+  for (const board of ["pi-3", "pi-5"]) replica.stampReported(board, stampOf(board, old));
   expect([replica.formats.inUse(), replica.whyNotServing]).toEqual([8, null]);
 });
 
@@ -94,7 +172,7 @@ test.each([successor, restored("b", 100, null)])(
   "given an empty board that sees both clusters, then it joins %j",
   (founding) => {
     const board = startBoard("pi-1", boards);
-    board.replica.stampReported("pi-3", stampOf("pi-3", founding));
+    board.replica.stampReported("pi-3", { ...stampOf("pi-3", founding), claim: "quorum" });
     follow(board, "pi-2", old);
     follow(board, "pi-3", founding);
     expect([board.replica.founding, board.replica.whyNotServing]).toEqual(["b", null]);

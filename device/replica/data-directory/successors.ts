@@ -1,6 +1,19 @@
-/** The restored clusters that a board sees, and which clusters they replace. Nothing is stored: see decision 0057. */
+/**
+ * Decides whether another cluster has replaced this board's. The decision goes into the boot record and is final, so it needs more
+ * than the identity on one disk: a restored cluster must claim that a quorum of its voters is running. See decision 0057.
+ *
+ * One disk of a cluster with a single voter is a quorum by itself. Until it has had a client, its claim is only `alone`. A cluster
+ * that runs, and has run with its own board of that name, answers that the disk is a stray one. That disk then stops instead.
+ *
+ * For example, an operator restores a backup onto pi-1 and pi-2. They see each other and claim a quorum. pi-3 starts with its old
+ * data, stores their identity, and stops serving. It repeats that in its stamps, so the old pi-4 stops even without seeing them.
+ */
 
 import type { ClusterIdentity } from "../../cluster-identity.ts";
+import { isQuorum } from "../../raft/configuration.ts";
+import { isMember, type Raft, rules } from "../../raft/index.ts";
+import type { Storage } from "../../storage/index.ts";
+import { boardOf, boardsOf } from "../../transport/message-codec.ts";
 import { type Stamp, type Successor, stampValidUs } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
 import type { ReplicaSettings } from "../settings.ts";
@@ -8,57 +21,145 @@ import type { ReplicaSettings } from "../settings.ts";
 /** A broker without keys passes on statuses under any name. */
 const boardsMax = 64;
 
-/** One board's view of the restored clusters, during one boot. */
+/** A board counts as running for this long after its last stamp. It publishes one each second. */
+const runningUs = 5_000_000;
+
+/** The time that a board needs to connect, and that another one needs to answer its claim. */
+const answerUs = 2_000_000;
+
+/** One board's view of its own cluster and the restored ones, during one boot. */
 export class Successors {
+  /** The successor that belongs into the boot record. It may not be durable yet. Never changes once it is set. */
+  successor: Successor | undefined;
+  readonly #raft: Raft;
+  readonly #storage: Storage;
   readonly #settings: ReplicaSettings;
-  /** The latest stamp of each board, if it names a restored cluster. It outlasts the board's will, until it expires. */
-  readonly #latest = new Map<BoardId, { readonly stamp: Stamp; readonly expiresAtUs: number }>();
+  /** The boards of this cluster that have run during this boot, and until when each counts as running. */
+  readonly #peers = new Map<BoardId, { readonly member: string; readonly untilUs: number }>();
+  /** The latest claim of each board of a restored cluster, while this data directory has no cluster. */
+  readonly #claims = new Map<BoardId, { readonly founding: ClusterIdentity; readonly untilUs: number }>();
+  /** The id of the latest cluster that this board has taken for a stray disk during this boot. */
+  #stray: string | undefined;
+  /** Whether this board has had a client as the leader during this boot. */
+  #hasServed = false;
+  /** Clients of the former cluster may arrive before that cluster's answer, so they prove nothing until then. */
+  readonly #connectedByUs: number;
+  /** The end of the wait for that answer; `null` until this board first sees the former cluster. */
+  #answerByUs: number | null = null;
 
-  constructor(settings: ReplicaSettings) {
+  constructor(raft: Raft, storage: Storage, settings: ReplicaSettings) {
+    this.successor = storage.exclusion.successor;
+    this.#raft = raft;
+    this.#storage = storage;
     this.#settings = settings;
+    this.#connectedByUs = this.#nowUs + answerUs;
   }
 
-  /** When `wake` must next be called. */
-  get nextAtUs(): number {
-    let nextUs = Number.POSITIVE_INFINITY;
-    for (const { expiresAtUs } of this.#latest.values()) nextUs = Math.min(nextUs, expiresAtUs);
-    return nextUs;
+  /** See `Stamp.stray`. */
+  get stray(): string | undefined {
+    return this.successor === undefined ? this.#stray : undefined;
   }
 
-  /** Takes the stamp of any other board. */
-  note(board: BoardId, stamp: Stamp): void {
-    if (stamp.founding?.lineage === undefined && stamp.successor === undefined) {
-      this.#latest.delete(board);
-    } else if (this.#latest.has(board) || this.#latest.size < boardsMax) {
-      this.#latest.set(board, { stamp, expiresAtUs: this.#settings.clock.monotonicUs() + stampValidUs });
+  /** Whether this board is alone, and a running former cluster has yet to yield or to call it a stray disk. */
+  get awaitsAnswer(): boolean {
+    return this.#answerByUs !== null && this.#nowUs < this.#answerByUs;
+  }
+
+  /** The fields for the stamp of this board, whose cluster is `own`. */
+  stampFields(own: ClusterIdentity | null): Pick<Stamp, "claim" | "stray" | "successor"> {
+    const stored = this.#storage.exclusion.successor;
+    if (stored !== undefined) return { successor: { ...stored, isFinal: true } };
+    const { stray } = this;
+    const claim = this.claimOf(own);
+    return { ...(claim && { claim }), ...(stray !== undefined && { stray }) };
+  }
+
+  /** Call when this board accepts a client's command, or answers on one of its ports. */
+  noteClient(): void {
+    if (this.#raft.role === "leader" && !this.awaitsAnswer) this.#hasServed = true;
+  }
+
+  /** Call with each current stamp of this cluster. */
+  notePeer(board: BoardId, { member }: Stamp): void {
+    this.#peers.set(board, { member, untilUs: this.#nowUs + runningUs });
+  }
+
+  gone(board: BoardId): void {
+    const peer = this.#peers.get(board);
+    if (peer !== undefined) this.#peers.set(board, { ...peer, untilUs: 0 });
+  }
+
+  /** Takes a stamp of this cluster that names a successor. */
+  noteReport({ member, successor }: Stamp, isOlderCopy: boolean): void {
+    if (successor?.isFinal !== true) return;
+    if (this.#settings.memberRules.takesReportedSuccessor(isMember(this.#raft.configuration, member), isOlderCopy))
+      this.successor ??= { board: successor.board, founding: successor.founding };
+  }
+
+  /** Takes the stamp of another cluster, while this data directory belongs to `own`. */
+  noteStranger(board: BoardId, stamp: Stamp, own: ClusterIdentity | null): void {
+    const { founding, claim } = stamp;
+    if (founding === null || this.successor !== undefined) return;
+    const { memberRules } = this.#settings;
+    if (memberRules.replaces(founding, own)) {
+      const isHealthy = this.#stray === founding.id || this.#runsDespite(board);
+      if (memberRules.yieldsTo(claim, isHealthy)) this.successor = { board, founding };
+      else if (claim === "alone") this.#stray = founding.id;
+    } else if (own !== null && this.claimOf(own) === "alone" && memberRules.replaces(own, founding)) {
+      if (stamp.stray === own.id) this.successor = { board, founding };
+      else if (stamp.successor !== undefined) this.#answerByUs = 0;
+      else if (stamp.saved > 0) this.#answerByUs ??= this.#nowUs + answerUs;
     }
   }
 
-  /** Drops the stamps that have expired. */
-  wake(nowUs: number): void {
-    for (const [board, { expiresAtUs }] of this.#latest) if (nowUs >= expiresAtUs) this.#latest.delete(board);
+  /** Takes any stamp, while this data directory has no cluster. */
+  noteBeforeJoining(board: BoardId, { founding, claim }: Stamp): void {
+    this.#claims.delete(board);
+    if (founding === null || claim !== "quorum" || this.#claims.size === boardsMax) return;
+    this.#claims.set(board, { founding, untilUs: this.#nowUs + stampValidUs });
   }
 
-  /** A successor of `former` that this board sees itself. Only that is passed on, so that no report can circulate for ever. */
-  seenOf(former: ClusterIdentity | null): Successor | null {
-    for (const [board, { stamp }] of this.#latest) {
-      const { founding } = stamp;
-      if (founding !== null && this.#settings.memberRules.replaces(founding, former)) return { board, founding };
-    }
-    return null;
+  /** Whether a successor of `former` has lately claimed a quorum. An empty data directory must not join `former` then. */
+  hasSeenSuccessorOf(former: ClusterIdentity | null): boolean {
+    const { memberRules } = this.#settings;
+    return [...this.#claims.values()].some(
+      ({ founding, untilUs }) => this.#nowUs < untilUs && memberRules.replaces(founding, former),
+    );
   }
 
-  /** A successor of `former` that this board or another one sees. */
-  knownOf(former: ClusterIdentity | null): Successor | null {
-    // Without the reports of others, a majority would serve of which only a part sees the successor.
-    return this.seenOf(former) ?? this.#relayedOf(former);
+  /** See `Stamp.claim`. */
+  claimOf(own: ClusterIdentity | null): Stamp["claim"] {
+    if (own?.lineage === undefined || this.successor !== undefined || !this.#hasQuorum) return undefined;
+    return this.#isAlone ? "alone" : "quorum";
   }
 
-  #relayedOf(former: ClusterIdentity | null): Successor | null {
-    for (const { stamp } of this.#latest.values()) {
-      const { successor } = stamp;
-      if (successor !== undefined && this.#settings.memberRules.replaces(successor.founding, former)) return successor;
-    }
-    return null;
+  /**
+   * Whether this cluster is healthy, so that the one disk of `board` must not stop it. A restore onto that board has set its
+   * former data aside. So boards that return afterwards have not run with it, and yield.
+   */
+  #runsDespite(board: BoardId): boolean {
+    const hasRunWithIt = board === this.#settings.board || this.#peers.has(board);
+    const isMissing = !hasRunWithIt && boardsOf(this.#raft.configuration).includes(board);
+    return this.#hasQuorum && !this.#isAlone && !isMissing;
+  }
+
+  /** Whether only this board's own disk shows that its cluster is in use. */
+  get #isAlone(): boolean {
+    const hasClients = this.#hasServed && this.#nowUs >= this.#connectedByUs && !this.awaitsAnswer;
+    return this.#raft.configuration.voters.length === 1 && !hasClients;
+  }
+
+  /** Needs no election, so a restored cluster stops an old one that has started with it before that can serve. */
+  get #hasQuorum(): boolean {
+    const { id, leader, configuration } = this.#raft;
+    const isRunning = (voter: string): boolean => {
+      const peer = this.#peers.get(boardOf(voter));
+      return voter === id || (peer?.member === voter && this.#nowUs < peer.untilUs);
+    };
+    return leader !== null || isQuorum(configuration, rules, isRunning);
+  }
+
+  get #nowUs(): number {
+    return this.#settings.clock.monotonicUs();
   }
 }

@@ -82,12 +82,12 @@ test.each([
   ["a", { index: 2, term: 1 }, 1],
   ["b", null, 0],
 ])(
-  "given a stored removal, when the board enters the cluster %s, then the removal is %j",
+  "given a removal of format 8, when the board enters the cluster %s, then the removal is %j",
   (cluster, removal, members) => {
-    const { witness, restarted } = start();
-    witness.removal = { index: 2, term: 1 };
-    witness.storeRemoval(1);
-    const next = restarted();
+    const disk = new MemoryDisk();
+    const stored = { founding: "a", members: [["pi-2", 1, 9]], removal: { index: 2, term: 1 } };
+    disk.files.set("peers", sealText("adrift-peers", JSON.stringify(stored)));
+    const next = load(disk);
     next.enter(cluster);
     expect([next.removal, next.sightingsIn(cluster ?? "a").size]).toEqual([removal, members]);
   },

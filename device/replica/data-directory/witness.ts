@@ -1,7 +1,7 @@
 /**
  * Remembers how far the data directories of the other members have progressed. A directory that was restored from an old copy has
  * valid checksums, so its own board cannot detect the loss; a board that has seen a later state can. The sightings are kept in
- * the file `peers`, together with any report of this board's removal, so that they survive a restart.
+ * the file `peers`, so that they survive a restart.
  *
  * All sightings belong to one cluster, and a member's recorded progress only grows until the sighting is forgotten. The file may
  * lag: it is written at once up to a member's first progress after a start, and then at most every 5 s. With a lagging, damaged
@@ -13,6 +13,7 @@
 
 import { isCount, isText, listOr, objectOr, parseJson, toAsciiJson } from "../../json.ts";
 import type { MemberId } from "../../raft/index.ts";
+import { parseRemoval } from "../../storage/exclusion.ts";
 import type { Disk } from "../../storage/index.ts";
 import { sealText, unsealText } from "../../storage/sealed-text.ts";
 import type { EntryId, Stamp } from "../../transport/stamp.ts";
@@ -29,14 +30,12 @@ const membersMax = 64;
 
 /** The sightings of one board. */
 export class Witness {
-  /** The entry at which this board was reported as removed, if it was. Only `storeRemoval` puts it into the file. */
-  removal: EntryId | null = null;
   readonly #disk: Disk;
   /** The cluster to which the sightings belong. */
   #founding: string | null = null;
   /** In the order of the members' last starts. */
   readonly #sightings = new Map<MemberId, Sighting>();
-  #storedRemoval: EntryId | null = null;
+  #removal: EntryId | null = null;
   #isUnsaved = false;
   #isWriting = false;
   #nextWriteUs = 0;
@@ -50,9 +49,9 @@ export class Witness {
     return this.#founding;
   }
 
-  /** Whether a write that should begin at once still waits for the previous one. */
-  get isWriteOverdue(): boolean {
-    return this.#isUnsaved && this.#nextWriteUs === 0;
+  /** The entry at which this board was reported as removed, if a release before format 11 has stored that here. */
+  get removal(): EntryId | null {
+    return this.#removal;
   }
 
   /** Reads the file. One that is missing or damaged counts as empty. */
@@ -61,9 +60,7 @@ export class Witness {
       const unsealed = read.ok ? unsealText(kind, read.value) : null;
       const content = unsealed?.kind === "valid" ? parseJson(unsealed.text) : null;
       const { founding, members, removal } = objectOr(content);
-      const { index, term } = objectOr(removal);
-      this.removal = isCount(index) && isCount(term) ? { index, term } : null;
-      this.#storedRemoval = this.removal;
+      this.#removal = parseRemoval(removal);
       this.#founding = isText(founding) ? founding : null;
       for (const row of listOr(members)) {
         const [member, life, saved] = listOr(row);
@@ -84,17 +81,15 @@ export class Witness {
     if (founding === null || founding === this.#founding) return;
     this.#founding = founding;
     this.#sightings.clear();
-    this.removal = null;
-    this.#storedRemoval = null;
+    this.#removal = null;
   }
 
-  /** Writes the file at once if `removal` has changed. */
-  storeRemoval(nowUs: number): void {
-    if (this.removal !== this.#storedRemoval) {
-      this.#storedRemoval = this.removal;
-      this.#isUnsaved = true;
-      this.#nextWriteUs = 0;
-    }
+  /** Drops `removal` from the file. */
+  forgetRemoval(nowUs: number): void {
+    if (this.#removal === null) return;
+    this.#removal = null;
+    this.#isUnsaved = true;
+    this.#nextWriteUs = 0;
     this.#writeIfDue(nowUs);
   }
 
@@ -130,7 +125,7 @@ export class Witness {
   #writeIfDue(nowUs: number): void {
     if (!this.#isUnsaved || this.#isWriting || nowUs < this.#nextWriteUs) return;
     const members = Array.from(this.#sightings, ([member, { life, saved }]) => [member, life, saved]);
-    const removal = this.#storedRemoval;
+    const removal = this.#removal;
     const content = { founding: this.#founding, members, ...(removal && { removal }) };
     this.#isUnsaved = false;
     this.#isWriting = true;

@@ -16,6 +16,7 @@ import {
 import { lineageFormat } from "../../../../device/cluster-identity.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { indexOfZxid } from "../../../../device/machine/tree/node.ts";
+import { benchCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";
 import { grouped, listed } from "../../../base/words.ts";
@@ -83,19 +84,19 @@ export async function bootstrapCluster(call: Call, plan: Plan): Promise<void> {
   shell.out.write(nextStep(options));
 }
 
-/** Fails unless all boards can read the data. Returns whether they can also store a lineage, and warns if not. */
-async function checkReleases({ shell, site }: Call, backup: Backup): Promise<boolean> {
+/** Fails unless all boards can read the data. Returns whether they can also store a lineage, which keeps absent boards stopped. */
+async function checkReleases({ site }: Call, backup: Backup): Promise<boolean> {
   const label = labelAfterRenewal(backup, site.founders.length);
   const older: string[] = [];
   for (const folder of site.founders) {
     const format = (await folder.requireFormat?.(label)) ?? lineageFormat;
     if (format < lineageFormat) older.push(folder.board);
   }
-  if (older.length === 0) return true;
-  shell.out.write(
-    `The release on ${listed(older)} cannot record which cluster this replaces. Do not start boards that still have the old data: a majority of them would serve again.\n`,
+  if (older.length === 0 || site.absent.length === 0) return older.length === 0;
+  throw new BenchFailure(
+    `The release on ${listed(older)} could not keep ${listed(site.absent)} from serving the old data, so nothing was changed. ` +
+      `Update it with "${benchCommand("flash", "BOARD")} --node ARCHIVE --drive DRIVE --join", which keeps its data.`,
   );
-  return false;
 }
 
 async function mustAsk({ shell, site }: Call, { unfinished, namesLosses }: Plan): Promise<boolean> {

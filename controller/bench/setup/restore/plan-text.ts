@@ -9,9 +9,10 @@ export function directoryText(directory: InspectedDirectory): string {
   if (directory.kind === "blank") return `  ${directory.name}: empty`;
   if (directory.kind !== "used")
     return `  ${directory.name}: ${directory.kind === "damaged" ? "damaged" : "unreadable"} (${directory.reason})`;
-  const { name, boot, founding, lastIndex, lastTerm } = directory;
+  const { name, boot, founding, lastIndex, lastTerm, successor } = directory;
   const owner = `${boot.board} of ${boot.cluster}${founding === null ? "" : ` (identity ${founding.id})`}`;
-  return `  ${name}: ${owner}, up to entry ${grouped(lastIndex)} of term ${lastTerm}`;
+  const replaced = successor === undefined ? "" : `, replaced by the cluster of ${successor.board}`;
+  return `  ${name}: ${owner}, up to entry ${grouped(lastIndex)} of term ${lastTerm}${replaced}`;
 }
 
 /** The partitions of which a backup has no copy. */

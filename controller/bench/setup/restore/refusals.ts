@@ -34,6 +34,8 @@ function refusalText(refusal: Refusal): string {
       const { name, boot } = refusal.best;
       return `The data of ${name} belongs to ${boot.cluster}, not to ${refusal.expected}. Check --bench or --config. To use it anyway, add --from ${boot.board}.`;
     }
+    case "replaced":
+      return `The cluster of ${refusal.by} has replaced that of ${refusal.best.name}, so nothing was changed. To go back to the replaced data, without the other cluster's writes, add --from ${refusal.best.boot.board}.`;
     case "intactMajority":
       return `A majority still has its data, so nothing was changed. Start and connect ${listed(refusal.members.map(boardOf))}. ${rejoinAdvice}`;
     case "doubtedMajority":
