@@ -141,6 +141,7 @@ test("given an old majority that has seen a recovered board, then it stays stopp
   start("pi-1", "pi-3");
   for (const board of ["pi-1", "pi-3"]) await expectShut(board, { replacedBy: "pi-2" });
   expect((await ask("status")).err).toMatch(/^pi-1: it serves no client.*recover\s+--from\s+pi-1/ms);
+  expect((await ask("get x --timeout 2s")).err).toMatch(/recover\s+--from\s+pi-1/);
 
   await stop("pi-1", "pi-3");
   const goBack = "recover --config pi-1.yaml --config pi-3.yaml --without pi-2 --yes";

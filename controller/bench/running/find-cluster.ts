@@ -109,7 +109,8 @@ export async function withClient<Result>(
   try {
     return await use(client);
   } catch (error) {
-    if (error instanceof DefiniteError || error instanceof IndefiniteError) error.message += otherKeysNote(client);
+    if (error instanceof DefiniteError || error instanceof IndefiniteError)
+      error.message += otherKeysNote(client) || replacedNote(client);
     throw error;
   } finally {
     await client.close();
@@ -133,6 +134,16 @@ function otherKeysNote(client: ConnectedClient): string {
   const names = client.brokers().flatMap(({ foreignName }) => foreignName ?? []);
   if (names.length === 0 || client.answeredBy() !== null) return "";
   return ` ${otherKeysAdvice(names.map((name) => printable(name)))}`;
+}
+
+/** Sentences to append to a failure, if the running boards are all replaced. Such boards take no requests, so none replies. */
+function replacedNote(client: ConnectedClient): string {
+  const running = new Map<string, boolean>();
+  client.onStatus(({ from, status }) => status !== null && running.set(from, status.replacedBy !== undefined))();
+  const [board] = [...running.keys()].sort();
+  if (board === undefined || [...running.values()].includes(false)) return "";
+  const recover = benchCommand("recover", "--from", board);
+  return ` Another cluster has replaced this one. Start that cluster, or go back to this one with "${recover}".`;
 }
 
 /** The keys of the name that `--as` gives; `null` for a cluster without keys. A client's copy of a rack's folder needs no `--as`. */
