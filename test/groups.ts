@@ -77,6 +77,7 @@ export const gate: readonly Group[] = [
       "controller/course/grader/verdicts",
       "controller/course/grader/machine-faults",
       "controller/tester/clients/http/adapter",
+      "controller/cli/tester/connections",
       "controller/cli/local/up",
       "controller/cli/members/drain",
       "controller/bench/setup/cards/flash",

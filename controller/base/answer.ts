@@ -1,5 +1,6 @@
 /** Reads the user's answer to a question. */
 
+import { ReadStream } from "node:tty";
 import { type Shell, UserError } from "./shell.ts";
 
 /** Input without a line break may have no end. */
@@ -9,6 +10,24 @@ const charactersMax = 4_096;
 export async function confirms({ err, input }: Shell): Promise<boolean> {
   err.write('Type "yes" to continue: ');
   return (await readAnswer(input)) === "yes";
+}
+
+/**
+ * Asks in a terminal whether to take a risk.
+ *
+ * @param refusal A sentence on what has not happened.
+ * @throws {UserError} unless the user agrees, and so always in a script
+ */
+export async function requireConsent({ input, err }: Shell, risk: string, refusal: string): Promise<void> {
+  if (!(input instanceof ReadStream && err.isTerminal))
+    throw new UserError(`${risk}\n${refusal} To continue anyway, add --yes.`);
+  // The command handles Ctrl-C itself, so that alone would not end the wait.
+  const cancel = () => input.destroy();
+  process.once("SIGINT", cancel);
+  err.write(`${risk}\nContinue? [y/N] `);
+  const answer = await readAnswer(input).catch(() => "");
+  process.off("SIGINT", cancel);
+  if (!/^y(?:es)?$/i.test(answer)) throw new UserError(`${refusal} To continue anyway, answer y or add --yes.`);
 }
 
 /** The first line of input, trimmed. @throws {UserError} if the input is empty */

@@ -86,6 +86,7 @@ export function createCommandLine(shell: Shell): CommandLine {
     .addOption(replicationOption("the experiment's or the bench's setting, or else push"))
     .option("--open", "show a real-time run live on the web page")
     .option("--dry-run", "print what each fault would cut, and with which cutter, without cutting")
+    .option("--yes", "for your own nodes: do not ask before a run that may change a server outside it")
     .option("--json", "print the result as JSON")
     .addOption(junitOption().conflicts(["list", "dryRun"]))
     .action((experiment: string | undefined, options: RunOptions) =>

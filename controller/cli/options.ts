@@ -132,6 +132,7 @@ export type RunOptions = {
   readonly junit?: string;
   readonly dryRun?: true;
   readonly open?: true;
+  readonly yes?: true;
 };
 
 /** The option `--junit` of the commands that give a verdict. */

@@ -7,19 +7,22 @@ import type { Program } from "../../device/node/index.ts";
 import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
+import { UserError } from "../base/shell.ts";
 import { runAllStages, type StagesWatcher } from "./all-stages.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
+import { remoteRisks, startsNode, unguardedRisks } from "./consent.ts";
 import { type Peers, runWithPeers } from "./peer-addresses.ts";
 import { drawnKinds } from "./plan/faults/nemesis.ts";
 import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
 import type { StageName } from "./plan/stage-names.ts";
-import type { ProgramCommand } from "./programs/command.ts";
-import { NodeFailure, OutsideWorld } from "./programs/failures.ts";
+import { isNodeItself, type ProgramCommand } from "./programs/command.ts";
+import { NeedsGuard, NodeFailure, OutsideWorld } from "./programs/failures.ts";
+import { type Guarding, RunGuard, strongestGuarding } from "./programs/guard/run-guard.ts";
 import { commandInStage } from "./programs/mit/build.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import { runBeforeEach } from "./programs/outside/before-each.ts";
-import { readOutsideVariables } from "./programs/outside/variables.ts";
+import { namedServersOf, readOutsideVariables } from "./programs/outside/variables.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import { measureBaseline, noFaults } from "./run/baseline-run.ts";
 import { withPorts } from "./run/discover-ports.ts";
@@ -72,6 +75,8 @@ export type ProgramOnBoards = {
   readonly where: string;
   /** Where the program was looked up on this machine. */
   readonly folder: string;
+  /** Whether the nodes may use this machine's network. */
+  readonly sharesNetwork: boolean;
   /** Starts the bench, does the work, and cleans up. */
   use<Result>(watcher: TestWatcher, work: (run: ExecuteRun) => Promise<Result>): Promise<Result>;
 };
@@ -87,6 +92,8 @@ export type TestWatcher = RunWatcher &
     onRun(run: number, of: number): void;
     /** Called when the runs begin again in real time. `why` is part of a sentence. */
     onRealTime?(why: string): void;
+    /** Called with a sentence for each thing that the test could change outside itself. Throws unless the user consents. */
+    confirm?(risks: readonly string[]): Promise<void>;
     /** See `ShrinkParts.onShrinking`. */
     onShrinking?(share: number, smallest: RunSize): void;
     /** Called with each seed's run except the last, or with the last run of each stage except the last. */
@@ -100,10 +107,15 @@ export type TestWatcher = RunWatcher &
     readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
   };
 
+const withoutReset =
+  "--outside needs --before-each 'COMMAND', which resets that server before each run. Earlier data could hide a lost write, or " +
+  "cause a wrong answer. Give --before-each true if the server keeps no data. In an experiment, the key is beforeEach.";
+
 /** Executes a plan, and returns its last run. The nodes' logs are in a temporary folder until `onEnd` returns. */
 export async function executeTest(plan: TestPlan, watcher: TestWatcher): Promise<ReportedRun> {
   // Reports a wrong choice before anything starts.
   clientNodesOf(plan.settings);
+  if (hasOutside(plan) && plan.settings.backing?.beforeEach === null) throw new UserError(withoutReset);
   const cleanup = new CleanupProcess();
   const folder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   cleanup.remove(folder);
@@ -128,31 +140,64 @@ const withoutTurns = {
 async function runInPossibleTime(plan: TestPlan, watcher: TestWatcher, tools: RunTools): Promise<ReportedRun> {
   const { program } = plan;
   if (program.kind === "boards") {
+    if (program.sharesNetwork) await watcher.confirm?.(await unguardedRisks(plan.settings, tools.cleanup));
     const partsOf = (run: ExecuteRun) => ({ ...seedPartsOf(plan, run, watcher, tools), isInProcess: false });
     return program.use(watcher, (run) => runSeeds(plan, partsOf(run), program.where, watcher));
   }
   if (program.kind === "file") return runFile(plan, program, watcher, tools);
-  const isServer = plan.settings.workload.http !== undefined;
-  const command = { ...program.command, ...(isServer && { isServer, hasWallClock: true as const }) };
-  const real = (why: OutsideWorld) => runInRealTime(plan, program.command, why, watcher, tools);
+  const { command } = program;
+  const real = (why: OutsideWorld) => runInRealTime(plan, command, why, watcher, tools);
+  const outside = readOutsideVariables(plan.settings.backing?.outside ?? [], command.environment);
+  await watcher.confirm?.([
+    ...remoteRisks(outside),
+    ...(startsNode(command) ? [] : await unguardedRisks(plan.settings, tools.cleanup)),
+  ]);
   if (hasOutside(plan)) return real(new OutsideWorld("the servers of --outside keep their own time"));
   if (plan.isReal) return real(new OutsideWorld("--real was given"));
-  await reset(plan, tools);
+  const virtual = (guarding: Guarding) => runInVirtualTime(plan, command, guarding, watcher, tools);
+  const guarded = async () => virtual(await strongestGuarding(tools.cleanup));
   try {
-    if (!(await (isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns)(command, plan.settings, tools))) {
-      return await real(new OutsideWorld(withoutTurns[isServer ? "server" : "node"]));
-    }
-    const resetting = { ...tools, reset: () => reset(plan, tools) };
-    return await withPorts({ kind: "command", command, keepsTurns: true }, plan.settings, resetting, (known) =>
-      runHere(plan, known, null, watcher, tools),
-    );
+    // The kernel's guard is a process, which would slow down each of the many starts.
+    const finished = await (isNodeItself(command)
+      ? virtual({ kind: "on request" }).catch((error) =>
+          error instanceof NeedsGuard ? guarded() : Promise.reject(error),
+        )
+      : guarded());
+    if (finished !== null) return finished;
   } catch (error) {
-    if (error instanceof NodeFailure)
-      return withoutRecords(plan.demands, plan.firstSeed, { failure: error.toProgramFailure() });
     if (!(error instanceof OutsideWorld)) throw error;
     watcher.onRealTime?.(error.message);
     return real(error);
   }
+  // A launcher such as npm has started a program in another language.
+  if (startsNode(command) && !isNodeItself(command))
+    await watcher.confirm?.(await unguardedRisks(plan.settings, tools.cleanup));
+  return real(new OutsideWorld(withoutTurns[plan.settings.workload.http === undefined ? "node" : "server"]));
+}
+
+/** `null` if the command's probe shows that it keeps no turns. @throws {OutsideWorld} */
+async function runInVirtualTime(
+  plan: TestPlan,
+  given: ProgramCommand,
+  guarding: Guarding,
+  watcher: TestWatcher,
+  tools: RunTools,
+): Promise<ReportedRun | null> {
+  const isServer = plan.settings.workload.http !== undefined;
+  const command = { ...given, ...(isServer && { isServer, hasWallClock: true as const }) };
+  await reset(plan, tools);
+  const connections = await RunGuard.open(guarding, tools.cleanup);
+  const probe = isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns;
+  const found = await probe(command, plan.settings, { ...tools, connections }).catch((error: unknown) => error);
+  const { refused } = connections.close();
+  if (found instanceof NodeFailure)
+    return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused });
+  if (typeof found !== "boolean") throw found;
+  if (!found) return null;
+  const resetting = { ...tools, reset: () => reset(plan, tools) };
+  return withPorts({ kind: "command", command, keepsTurns: true, guarding }, plan.settings, resetting, (known) =>
+    runHere(plan, known, null, watcher, tools),
+  );
 }
 
 /** Runs a command with real sockets, on the ports of this machine. */
@@ -165,11 +210,12 @@ async function runInRealTime(
 ): Promise<ReportedRun> {
   const { backing, workload } = plan.settings;
   const settings = { ...plan.settings, isRealTime: true };
-  const outside = readOutsideVariables(backing?.outside ?? [], command.environment).map(outsideService);
-  const services = [...outside, ...(await builtInServicesOf(plan))];
+  const outside = readOutsideVariables(backing?.outside ?? [], command.environment);
+  const [guarding, servers] = await Promise.all([strongestGuarding(tools.cleanup), namedServersOf(outside)]);
+  const services = [...outside.map(outsideService), ...(await builtInServicesOf(plan, guarding))];
   const withProgram = <Result>(peers: Peers, work: (program: NodeProgram) => Promise<Result>): Promise<Result> => {
     const run = (started: ProgramCommand) =>
-      work({ kind: "command", command: started, keepsTurns: false, ...peers, services, cause: why });
+      work({ kind: "command", command: started, keepsTurns: false, ...peers, services, servers, guarding, cause: why });
     return workload.http === undefined ? run(command) : withAdapter(command, peers.addresses, tools.cleanup, run);
   };
   const runCalm = async (program: NodeProgram, seed: number) => {
@@ -183,9 +229,9 @@ async function runInRealTime(
 }
 
 /** Imports lazily, since few tests need real boards. */
-async function builtInServicesOf({ settings }: TestPlan): Promise<readonly StartRealService[]> {
+async function builtInServicesOf({ settings }: TestPlan, { kind }: Guarding): Promise<readonly StartRealService[]> {
   const { builtIn = [] } = settings.backing ?? {};
-  return builtIn.length === 0 ? [] : [(await import("./run/board-services.ts")).boardServices(builtIn, true)];
+  return builtIn.length === 0 ? [] : [(await import("./run/board-services.ts")).boardServices(builtIn, kind !== "on")];
 }
 
 function hasOutside({ settings }: TestPlan): boolean {

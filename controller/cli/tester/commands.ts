@@ -116,10 +116,11 @@ export function addTestCommand(program: Command, shell: Shell, exitWith: ExitWit
     )
     .option(
       "--outside <variables>",
-      "environment variables with the addresses of databases, which faults then reach",
+      "environment variables with the addresses of databases for tests, which the nodes and the faults then reach",
       variablesOption,
     )
     .option("--before-each <command>", "a shell command that resets those databases before each run", commandOption)
+    .option("--yes", "do not ask before a test that may change a server outside it")
     .option("--network", "give the nodes a network, to run real servers (needs --bench netns or a rack)")
     .option(
       "--memory-limit <MiB>",

@@ -1,10 +1,9 @@
 /** HTTP servers and their sockets in the simulator, and what changes a test to real time. */
 
 import { mkdirSync, symlinkSync } from "node:fs";
-import { connect, createServer } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { expect, onTestFinished, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import { readRunFolder } from "../../runs/stored-run.ts";
 import { createModelRuns, keysModel as model } from "../../runs/tester/model-runs.fixture.ts";
 import { storedWalkthroughOf } from "../../runs/tester/stored-walkthrough.ts";
@@ -158,7 +157,7 @@ test.each([
 test.each([
   ["TLS", `(await import("node:tls")).connect(Number(process.env.PORT), "localhost").on("error", () => {});`],
   ["HTTP/2", `(await import("node:http2")).connect("http://localhost:" + process.env.PORT).on("error", () => {});`],
-  ["Unix socket", `(await import("node:net")).connect("missing.sock").on("error", () => {});`],
+  ["Unix socket", `(await import("node:net")).createServer().listen(process.env.ADRIFT_DATA + "/own.sock");`],
 ])("a server that uses %s runs in real time, and the output says why", async (reason, source) => {
   // Final reads would wait for ten seconds.
   write("model.mjs", model.replace(/export const finalReads.*/, ""));
@@ -171,40 +170,6 @@ test.each([
 test("an error of the only server is reported as such, even before it listens", async () => {
   const source = `await new Promise((resolve) => setTimeout(resolve, 10)); throw new Error("no configuration");`;
   expect((await testServer(source)).failure.lastErrors.join()).toContain("Error: no configuration");
-});
-
-test("a few connections of another program to a database do not excuse a run with few successes", async () => {
-  const database = createServer((socket) => socket.end());
-  await new Promise<void>((resolve) => database.listen(0, "127.0.0.1", resolve));
-  const { port } = database.address() as { port: number };
-  vi.stubEnv("DATABASE_PORT", String(port));
-  let left = 4;
-  const visits = setInterval(() => left-- > 0 && connect(port, "127.0.0.1").resume(), 500);
-  onTestFinished(() => {
-    clearInterval(visits);
-    database.close();
-    vi.unstubAllEnvs();
-  });
-  write("writes.mjs", `${model.replace(/export const finalReads.*/, "")}\nexport const mustRecover = false;`);
-  const source = server("keys.size === 1 ? 201 : 500");
-  expect((await testServer(source, "--model writes.mjs --real --time-limit 4")).verdict).toBe("invalid");
-});
-
-test("a database outside the test is reached only in real time, where a partition proves nothing", async () => {
-  const ports: string[] = [];
-  const database = createServer((socket) =>
-    socket.on("data", (port) => ports.push(String(port))).on("error", () => {}),
-  );
-  await new Promise<void>((resolve) => database.listen(0, "127.0.0.1", resolve));
-  onTestFinished(() => void database.close());
-  const { port } = database.address() as { port: number };
-  const use = `(await import("node:net")).connect(${port}, "127.0.0.1").write(process.env.PORT);`;
-  const { verdict, time, promises } = await testServer(server(replicating("insist"), use), partition);
-  expect([verdict, time, promises.at(-1).reason]).toEqual(["unknown", "real", expect.stringContaining("--outside")]);
-  expect(
-    ports.map((each) => each === "8080"),
-    "whether each connection came from a simulated node",
-  ).toEqual([false, false]);
 });
 
 test("a partition reaches the datagrams of a program on standard input and output", async () => {

@@ -76,39 +76,35 @@ describe("a counter in a database", () => {
   test("a fault that has touched no traffic does not count", async () => {
     await startDatabase();
     const inMemory = "String((globalThis[url] = (globalThis[url] ?? 0) + 1))";
-    const { verdict, reasons } = await testServer(model, server(inMemory), withResets);
+    const { verdict, reasons } = await testServer(model, server(inMemory), withResets, withReset);
     expect([verdict, reasons]).toEqual(["unknown", expect.stringContaining("touched no traffic")]);
   });
 
-  test("is reset before each run, also after the change to real time", async () => {
+  test("is reset before each run", async () => {
     await startDatabase();
-    const result = await testServer(model, server(), `${brief} --runs 2`, withReset);
+    const result = await testServer(model, server(), `${brief} --outside DB --runs 2`, withReset);
     expect(result).toMatchObject({ verdict: "valid", time: "real", runs: 2 });
-    expect(result.caveats.join()).not.toContain("--before-each");
   });
 
   test.each([
-    ["a wrong answer", brief, "await add()"],
-    ["a wrong answer behind a forwarder", `${brief} --outside DB`, "await add()"],
-    ["a crash", `${brief} --outside DB`, "(await add()) > 4 && process.exit(1)"],
-  ])("%s is unknown without a reset, and invalid with one", async (_what, options, handle) => {
+    ["a wrong answer", "await add()"],
+    ["a crash", "(await add()) > 4 && process.exit(1)"],
+  ])("%s is invalid", async (_what, handle) => {
     await startDatabase(10);
-    const { verdict, reasons } = await testServer(model, server(handle), options);
-    expect([verdict, reasons]).toEqual(["unknown", expect.stringContaining("Reset it with --before-each")]);
-    expect((await testServer(model, server(handle), options, withReset)).verdict).toBe("invalid");
+    expect((await testServer(model, server(handle), `${brief} --outside DB`, withReset)).verdict).toBe("invalid");
   });
 
-  test("a valid run without a reset has a caveat", async () => {
+  test("is refused without a reset, since earlier data could decide the verdict", async () => {
     await startDatabase();
-    const { verdict, caveats } = await testServer(model, server(), `${brief} --outside DB`);
-    expect([verdict, caveats.join()]).toEqual(["valid", expect.stringContaining("can hide a lost write")]);
+    const { status, err } = await testServer(model, server(), `${brief} --outside DB`);
+    expect([status, err]).toEqual([64, expect.stringContaining("--outside needs --before-each")]);
   });
 
   test("a database that is down leaves no verdict", async () => {
     const closed = createServer();
     vi.stubEnv("DB", `127.0.0.1:${await listen(closed, 0)}`);
     await once(closed.close(), "close");
-    const { status, err } = await testServer(model, server(), `${brief} --outside DB`);
+    const { status, err } = await testServer(model, server(), `${brief} --outside DB`, withReset);
     expect([status, err]).toEqual([2, expect.stringContaining("no server accepts connections")]);
   });
 

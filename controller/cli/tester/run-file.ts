@@ -58,6 +58,7 @@ export async function runProgramFile(
     options: {},
     json: options.json === true,
     junit,
+    hasConsent: options.yes === true,
     showsErrors: false,
     experiment: { file, folder: relative(shell.folder, folder) },
     bench: bench.file,

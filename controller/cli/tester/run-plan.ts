@@ -4,6 +4,7 @@ import { existsSync } from "node:fs";
 import { join, relative } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { MessageLog } from "../../../sim/nodes/nodes.ts";
+import { requireConsent } from "../../base/answer.ts";
 import { painter } from "../../base/paint.ts";
 import type { ExitStatus, Shell } from "../../base/shell.ts";
 import type { JunitFile } from "../../runs/junit-file.ts";
@@ -27,6 +28,8 @@ import { showProgress } from "./progress.ts";
 export type PlanOutput = Omit<TestInputs, "startedAt" | "secrets"> & {
   readonly json: boolean;
   readonly junit: JunitFile | null;
+  /** Whether `--yes` was given. */
+  readonly hasConsent: boolean;
   /** Whether to print what nodes write to standard error. */
   readonly showsErrors: boolean;
   /** Whether to print messages when they are sent, and when they are received. */
@@ -45,7 +48,7 @@ export function runPlan(shell: Shell, plan: TestPlan, output: PlanOutput): Promi
 async function runAndStore(
   shell: Shell,
   plan: TestPlan,
-  { json, junit, showsErrors, showsMessages, ...inputs }: PlanOutput & Pick<TestInputs, "secrets">,
+  { json, junit, hasConsent, showsErrors, showsMessages, ...inputs }: PlanOutput & Pick<TestInputs, "secrets">,
 ): Promise<ExitStatus> {
   const { secrets } = inputs;
   const startedAt = new Date();
@@ -75,6 +78,11 @@ async function runAndStore(
       if (!json) shell.out.write(stageLine(outcome, painter(shell.out.isColoured)));
     },
     onRealTime: (why) => watcher.write?.(`The test begins again in real time, because ${why}.\n`),
+    confirm: async (risks) => {
+      if (risks.length === 0 || hasConsent) return;
+      progress.clear();
+      await requireConsent(shell, risks.join("\n"), "Nothing was tested.");
+    },
     isInterrupted: () => interruption.isRequested,
     onErrorLine: showsErrors ? (node: string, line: string) => shell.err.write(`${node} | ${line}\n`) : undefined,
   };

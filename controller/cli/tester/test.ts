@@ -33,7 +33,7 @@ export async function test(
     throw new UserError(
       `A Raft of MIT's course runs in stages, which choose their own faults. Leave out ${notForStages}.`,
     );
-  const { testCount, junit: junitPath, network, ...others } = given;
+  const { testCount, junit: junitPath, network, yes, ...others } = given;
   const junit = JunitFile.open(shell.folder, junitPath);
   const chosen = { ...others, runs: testCount ?? given.runs, nodeNames: nodeNamesOf(given, shell.folder) };
   const found = findNodeBench(chosen.bench, nodesOf(chosen), shell.folder);
@@ -60,6 +60,7 @@ export async function test(
       bench,
       json,
       junit,
+      hasConsent: yes === true,
       showsErrors,
       showsMessages,
     },

@@ -29,6 +29,7 @@ export function onBoards(program: Shipment, chosen: BoardBench, shell: Shell): O
   return {
     kind: "boards",
     where: `it ran on the boards of a ${kind} bench`,
+    sharesNetwork: kind === "local",
     use: (watcher, work) =>
       withCleanup(async (atEnd) => {
         const write = watcher.write ?? ((text: string) => shell.err.write(text));

@@ -19,6 +19,7 @@ import { workloads } from "../../tester/plan/workloads/index.ts";
 import { scriptedWorkload } from "../../tester/plan/workloads/model-script.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, isModule } from "../../tester/programs/find-program.ts";
+import { RunGuard, strongestGuarding } from "../../tester/programs/guard/run-guard.ts";
 import { commandInStage } from "../../tester/programs/mit/build.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
@@ -117,6 +118,7 @@ export async function repeatNode(
   const cleanup = new CleanupProcess();
   const logFolder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   cleanup.remove(logFolder);
+  const connections = await RunGuard.open(await strongestGuarding(cleanup), cleanup);
   try {
     const recorded = {
       node,
@@ -129,11 +131,12 @@ export async function repeatNode(
       storedFormat: record.format,
     };
     const onErrorLine = (_node: string, line: string) => shell.err.write(`${secrets.hide(line, "foreign")}\n`);
-    const tools = { cleanup, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
+    const tools = { cleanup, connections, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const withData = new DataDirectories(cleanup).commandFor(node, command);
     const { same, difference } = await withoutSecrets(shell, secrets, () => replayNode(recorded, withData, tools));
     return { same, difference: secrets.hideIn(difference) };
   } finally {
+    connections.close();
     await cleanup.release();
   }
 }

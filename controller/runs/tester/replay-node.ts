@@ -6,7 +6,8 @@ import type { Death } from "../../../sim/nodes/node-host.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { keyOf } from "../../check/workloads/calls.ts";
 import type { ProgramCommand } from "../../tester/programs/command.ts";
-import { inVirtualTime } from "../../tester/programs/command.ts";
+import { inRealTime, inVirtualTime } from "../../tester/programs/command.ts";
+import type { RunGuard } from "../../tester/programs/guard/run-guard.ts";
 import { type HostTools, ProcessHost } from "../../tester/programs/process/host.ts";
 import { messageIds } from "../../tester/programs/process/message-ids.ts";
 
@@ -37,7 +38,7 @@ export type NodeReplay = {
 export async function replayNode(
   recorded: RecordedNode,
   command: ProgramCommand,
-  tools: Omit<HostTools, "nextMessageId">,
+  { connections, ...tools }: Omit<HostTools, "nextMessageId"> & { readonly connections: RunGuard },
 ): Promise<NodeReplay> {
   const { node, ids, seed, events, keepsTurns } = recorded;
   const flights = flightsBeforeFault(events, node);
@@ -51,7 +52,7 @@ export async function replayNode(
   let failure: Error | null = null;
   const host = new ProcessHost(
     { id: node, ids, saved: null, seed: `${seed}/${node}/1`, atMs: 0 },
-    keepsTurns ? inVirtualTime(command, recorded) : command,
+    connections.commandFor(keepsTurns ? inVirtualTime(command, recorded) : inRealTime(command)),
     keepsTurns,
     { ...tools, nextMessageId: messageIds(node, ids), isPatient: true },
     {

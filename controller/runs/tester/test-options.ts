@@ -50,6 +50,7 @@ export type TestOptions = BackingOptions & {
   readonly stage?: StageName;
   readonly schedule?: string;
   readonly real?: true;
+  readonly yes?: true;
   readonly json?: true;
   readonly junit?: string;
 };

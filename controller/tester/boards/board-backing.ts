@@ -6,8 +6,9 @@
 import type { RealKind } from "../../base/bench.ts";
 import type { BenchAction, NoiseSettings } from "../../base/bench-action.ts";
 import type { RunSettings } from "../plan/settings.ts";
+import type { Guarding, NodeReach } from "../programs/guard/run-guard.ts";
 import { processesWith } from "../programs/process/daemons.ts";
-import { boardServices, markOf } from "../run/board-services.ts";
+import { boardServices } from "../run/board-services.ts";
 import { RealNetwork } from "../run/real-network.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { BackingLinks, isBackingAction } from "../world/backing/links.ts";
@@ -26,13 +27,14 @@ export class BoardBacking {
     settings: RunSettings,
     kind: RealKind,
     network: NetworkSetup | null,
+    guarding: Guarding,
   ): Promise<BoardBacking | null> {
     const { builtIn = [] } = settings.backing ?? {};
     if (builtIn.length === 0) return null;
     const addresses = network?.kind === "loopback" ? network.nodes : [];
     const opened = await RealNetwork.open(settings, {
       addresses,
-      services: [boardServices(builtIn, kind === "local")],
+      services: [boardServices(builtIn, kind === "local" && guarding.kind !== "on")],
     });
     return new BoardBacking(opened, kind === "local" ? settings.bench.boards.map(({ name }) => name) : []);
   }
@@ -45,6 +47,10 @@ export class BoardBacking {
 
   setupOf(node: string): BackingSetup {
     return { variables: this.#network.variablesOf(node), ports: this.#network.portsOf(node) };
+  }
+
+  reachOf(node: string): NodeReach {
+    return this.#network.reachOf(node);
   }
 
   /** Call it with each action of a fault. @param nowUs The clock of the run's faults. */
@@ -74,7 +80,8 @@ export class BoardBacking {
     return this.#watched.length > 0 ? result : { ...result, isConfined: true };
   }
 
+  /** A node's variables identify its processes, since they name its own forwarders. */
   #processesOf(node: string): readonly number[] {
-    return processesWith(markOf(this.#network.variablesOf(node)));
+    return processesWith(Object.entries(this.#network.variablesOf(node))[0]?.join("=") ?? "");
   }
 }

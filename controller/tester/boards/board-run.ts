@@ -13,6 +13,7 @@ import type { MachineStall } from "../../experiment/run-result.ts";
 import { findUnready } from "../clients/readiness.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { NodeFailure } from "../programs/failures.ts";
+import { type Guarding, RunGuard, strongestGuarding } from "../programs/guard/run-guard.ts";
 import type { JournalWriter, RunTools } from "../run/execute.ts";
 import { watchMachine } from "../run/machine-watch.ts";
 import type { RecordedRun } from "../run/result.ts";
@@ -20,11 +21,11 @@ import { BoardBacking } from "./board-backing.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
 import { planNodeNetwork } from "./network.ts";
-import type { NetworkSetup, Shipment } from "./protocol.ts";
+import type { Shipment } from "./protocol.ts";
 import { startSecondsDefault } from "./protocol.ts";
 import { RecordHandler } from "./record-handler.ts";
 import { Recording } from "./recording.ts";
-import { RemoteCluster } from "./remote-cluster.ts";
+import { RemoteCluster, type RemoteClusterParts } from "./remote-cluster.ts";
 import { ScheduleClock } from "./schedule-clock.ts";
 import { Stopped, type Waiting } from "./waiting.ts";
 
@@ -55,11 +56,21 @@ export async function runOnBoards(settings: RunSettings, boards: Boards, tools: 
   if (network !== undefined && kind === "netns" && bench.delays === undefined && pulledByHand.length === 0) {
     await Promise.all(bench.boards.map(({ name }) => boards.bench.carryOut({ kind: "kill", board: name })));
   }
-  const backing = await BoardBacking.start(settings, kind, networkOf(bench.boards[0]?.name ?? ""));
+  const anyNetwork = networkOf(bench.boards[0]?.name ?? "");
+  // The nodes of other benches have networks of their own.
+  const guarding: Guarding = kind === "local" ? await strongestGuarding(tools.cleanup) : { kind: "lacking" };
+  const backing = await BoardBacking.start(settings, kind, anyNetwork, guarding);
+  const connections = await RunGuard.open(guarding, tools.cleanup);
+  const ports = anyNetwork?.kind === "loopback" ? anyNetwork.nodes.map(({ port }) => port) : [];
+  const guardOf = (node: string) => connections.kernelGuardFor(backing?.reachOf(node) ?? { ports, redirects: {} });
   const zeroUs = realTime.nowUs();
-  const execute = async () => new BoardRun(settings, boards, tools, networkOf, backing).run();
-  const recorded = await execute().finally(() => backing?.close());
-  const result = backing?.complete(recorded) ?? recorded;
+  const execute = async () => new BoardRun(settings, boards, tools, { networkOf, guardOf, backing }).run();
+  let refused: readonly string[] = [];
+  const recorded = await execute().finally(() => {
+    ({ refused } = connections.close());
+    return backing?.close();
+  });
+  const result = { ...(backing?.complete(recorded) ?? recorded), refused };
   if (kind !== "rack") return result;
   const underVoltages = await underVoltagesSince(zeroUs, boards.bench);
   return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };
@@ -108,8 +119,7 @@ class BoardRun {
     settings: RunSettings,
     boards: Boards,
     tools: RunTools,
-    networkOf: (board: string) => NetworkSetup | null,
-    backing: BoardBacking | null,
+    { networkOf, guardOf, backing }: Pick<RemoteClusterParts, "networkOf" | "guardOf" | "backing">,
   ) {
     const { bench, sites, notify } = boards;
     const { nowUs } = this.#waiting;
@@ -122,6 +132,7 @@ class BoardRun {
       ...this.#waiting,
       ...boards,
       networkOf,
+      guardOf,
       backing,
       onRecord: (board, record) => this.#act(() => this.#records.take(board, record)),
       onLoss: (reason) => this.#fail(new BenchFailure(reason)),

@@ -11,6 +11,7 @@ import type { NetworkLimits } from "../../experiment/programs/server-settings.ts
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { BypassWay } from "../programs/bypass.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
+import type { KernelGuard } from "../programs/guard/kernel-guard.ts";
 import type { ServicePort } from "../run/real-service.ts";
 
 /** A program as it is sent to boards. Paths are relative, with `/`. */
@@ -59,6 +60,8 @@ export type AgentSetup = CommonSetup & {
   readonly network: NetworkSetup | null;
   /** `null` if the program has no backing services. */
   readonly backing: BackingSetup | null;
+  /** For a program that shares the network of the controller's machine, if that has the kernel's guard. */
+  readonly guard: KernelGuard | null;
 };
 
 /** How a node reaches its backing services, whose forwarders are on the controller's loopback. */

@@ -11,6 +11,7 @@ import { realTime, waitUntil } from "../../bench/time.ts";
 import { adapterInitOf } from "../clients/http/adapter-init.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { clientNodesOf, patienceUsOf, type RunSettings } from "../plan/settings.ts";
+import type { KernelGuard } from "../programs/guard/kernel-guard.ts";
 import { sitecustomize } from "../programs/python.ts";
 import type { BoardBacking } from "./board-backing.ts";
 import type { NetworkSetup, Shipment } from "./protocol.ts";
@@ -24,6 +25,7 @@ export type RemoteClusterParts = Waiting &
     readonly program: Shipment;
     readonly backing: BoardBacking | null;
     networkOf(board: string): NetworkSetup | null;
+    guardOf(board: string): KernelGuard | null;
     /** Called with a sentence that the user must see. */
     warn(sentence: string): void;
   };
@@ -42,7 +44,7 @@ export class RemoteCluster {
 
   constructor(settings: RunSettings, parts: RemoteClusterParts) {
     const { workload, workloadSettings, scheduled } = settings;
-    const { bench, sites, program, backing, networkOf, nowUs, onRecord, onLoss } = parts;
+    const { bench, sites, program, backing, networkOf, guardOf, nowUs, onRecord, onLoss } = parts;
     this.#parts = parts;
     this.names = bench.bench.boards.map(({ name }) => name);
     const run = randomBytes(6).toString("hex");
@@ -67,6 +69,7 @@ export class RemoteCluster {
           faults: [...drawnKinds(settings), ...scheduled.map(({ fault }) => fault.kind)],
           network: networkOf(name),
           backing: backing?.setupOf(name) ?? null,
+          guard: guardOf(name),
         },
         { sites, nowUs, onRecord, onLoss },
       );
@@ -130,5 +133,5 @@ export class RemoteCluster {
 }
 
 function unconfinedWarning(why: string): string {
-  return `Your program is not confined (${why}). It runs as your user, and can reach your files, the network, and the boards' data.`;
+  return `Your program is not confined (${why}). It runs as your user, and can reach your files and the boards' data.`;
 }

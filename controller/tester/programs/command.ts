@@ -34,6 +34,8 @@ export type ProgramCommand = {
   readonly mayStartDaemons?: boolean;
   /** Whether it has a view of the file system of its own, in which it could not find such a copy. */
   readonly isConfined?: boolean;
+  /** Set if `file` is the kernel's guard, whose child is the command itself. */
+  readonly isUnderGuard?: true;
   /** Set if it is built around a Raft of MIT's course. The reason is part of a sentence, or `null` if it may have snapshots. */
   readonly courseRaft?: { readonly whyNoSnapshots: string | null };
 };
@@ -82,6 +84,13 @@ function withLargeYoungGeneration(command: ProgramCommand): readonly string[] {
 
 function startsServerWithNode({ file, isServer }: ProgramCommand): boolean {
   return isServer === true && basename(file, ".exe") === "node";
+}
+
+/** Whether the preload comes before anything else that the command runs. `--run` starts a shell without it. */
+export function isNodeItself({ file, args }: ProgramCommand): boolean {
+  return (
+    (file === process.execPath || basename(file, ".exe") === "node") && !args.some((arg) => arg.startsWith("--run"))
+  );
 }
 
 function optionsWithPreload(command: ProgramCommand): string {

@@ -5,7 +5,6 @@ import type { Message } from "../../../device/node/message.ts";
 import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { excerpt } from "./process/line-break.ts";
-import { serviceAt } from "./service-hosts.ts";
 
 /** How a process has ended without being asked to, or has failed to. `code` is that of the system call, such as `ENOENT`. */
 export type Ending =
@@ -75,24 +74,20 @@ export function unknownReceiver(by: string, message: Message, nodes: readonly st
   );
 }
 
-/** A host, or the path of a Unix socket. A lookup has no port. */
-type Destination = { readonly host: string; readonly port?: number | undefined };
-
 /** Thrown if a program cannot keep virtual time. The message is the reason, as part of a sentence. */
 export class OutsideWorld extends Error {
   override readonly name = "OutsideWorld";
   /** Whether the reason is a socket. */
   readonly usesNetwork: boolean;
-  /** Set if that socket leads out of the test. */
-  readonly destination: Destination | undefined;
 
-  constructor(reason: string, usesNetwork = false, destination?: Destination) {
-    const service = destination && serviceAt(destination);
-    super(service === undefined ? reason : `${reason}, instead of the simulated server of --with ${service}`);
+  constructor(reason: string, usesNetwork = false) {
+    super(reason);
     this.usesNetwork = usesNetwork;
-    this.destination = destination;
   }
 }
+
+/** Thrown before a Node.js program runs what only the kernel's guard can see. The test begins again under that guard. */
+export class NeedsGuard extends OutsideWorld {}
 
 /** Thrown if a run needs to know which ports the nodes open. The test discovers them, and begins again. */
 export class UnknownPorts extends OutsideWorld {
@@ -102,11 +97,9 @@ export class UnknownPorts extends OutsideWorld {
 }
 
 /** The program's request for real time in a line for the bench; `null` if there is none. */
-export function obstacleIn({ obstacle, usesNetwork, host, port }: UncheckedLine): OutsideWorld | null {
+export function obstacleIn({ obstacle, usesNetwork, needsGuard }: UncheckedLine): OutsideWorld | null {
   if (typeof obstacle !== "string") return null;
-  const destination =
-    typeof host === "string" ? { host, port: typeof port === "number" ? port : undefined } : undefined;
-  return new OutsideWorld(obstacle, usesNetwork === true, destination);
+  return needsGuard === true ? new NeedsGuard(obstacle) : new OutsideWorld(obstacle, usesNetwork === true);
 }
 
 /** An error of a learner's program, which ended the run: what happened, where, and what to try. */

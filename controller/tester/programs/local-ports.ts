@@ -1,6 +1,7 @@
 /** The addresses of servers that share this machine's loopback, in real time. */
 
 import { isIPv4 } from "node:net";
+import { networkInterfaces } from "node:os";
 import { accepts, reserveServerPort } from "../../base/ports.ts";
 import type { NodeAddress } from "./addresses.ts";
 
@@ -12,6 +13,11 @@ export const loopbackHosts = ["127.0.0.1", "::1"] as const;
  * this address, and shows connections.
  */
 export const ownSource = process.platform === "linux" ? "127.0.0.2" : undefined;
+
+/** The IP addresses of this machine. */
+export function ownAddresses(): readonly string[] {
+  return Object.values(networkInterfaces()).flatMap((all = []) => all.map(({ address }) => address));
+}
 
 /** A free port for each node. No outgoing connection can take it while the node is down. */
 export function localAddresses(nodes: readonly string[]): Promise<readonly NodeAddress[]> {

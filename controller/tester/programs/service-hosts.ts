@@ -46,15 +46,9 @@ export function checkNodeNames({ boards }: Bench, services: readonly BuiltInServ
     throw new UserError(`"${node.name}" is the host name of a backing service. Give the node another name.`);
 }
 
-/** The built-in service that a program probably looks for at this address; `undefined` if there is none. */
-export function serviceAt({
-  host,
-  port,
-}: {
-  readonly host: string;
-  readonly port?: number | undefined;
-}): BuiltInService | undefined {
-  return builtInServices.find((service) => serviceFacts[service].port === port || service === host);
+/** The built-in service that a program probably looks for at this name or `host:port`; `undefined` if there is none. */
+export function serviceAt(address: string): BuiltInService | undefined {
+  return builtInServices.find((service) => address === service || address.endsWith(`:${serviceFacts[service].port}`));
 }
 
 /** The name and the value of a service's variable. @param servers Each is `host:port`. */

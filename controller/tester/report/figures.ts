@@ -12,10 +12,10 @@ import type { Draw } from "../plan/swarm.ts";
 import type { MessageCounts, RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
 import type { RunCosts } from "../verdict/costs.ts";
-import { earlierStateCaveats } from "../verdict/earlier-state.ts";
 import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
 import { fixedPortCaveats } from "../verdict/fixed-ports.ts";
+import { refusalCaveats } from "../verdict/guards.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
 import { unreadStreamCaveats } from "../verdict/streams.ts";
 
@@ -137,6 +137,7 @@ export function caveatsOf({
     .concat(unreachedKinds(result).map(unreachedSentence))
     .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
   const caveats = [...new Set(idle), ...(result.remarks ?? []), ...fixedPortCaveats(result), ...shortfallOf(result)];
+  caveats.unshift(...refusalCaveats(result, judged.promises));
   const { verdict, lostWrites = 0 } = judged;
   if (verdict === "valid" && lostWrites > 0) {
     const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";
@@ -145,7 +146,6 @@ export function caveatsOf({
   caveats.push(...weakFaults(result));
   if (verdict === "valid")
     caveats.push(
-      ...earlierStateCaveats(result),
       ...littleToLose(result),
       ...serverErrors(result, judged),
       ...hanging(judged),

@@ -4,7 +4,6 @@ import { BenchFailure } from "../../base/bench.ts";
 import { NoVerdict } from "../../base/shell.ts";
 import { type AtEnd, startCleanly } from "../../bench/start-cleanly.ts";
 import type { BuiltInService } from "../../experiment/programs/backing.ts";
-import { SocketOwners } from "../programs/process/socket-owners.ts";
 import { ServiceBoards } from "../world/backing/real-boards/service-boards.ts";
 import { ServiceRoutes } from "../world/backing/real-boards/service-routes.ts";
 import { UsualPort } from "../world/backing/real-boards/usual-port.ts";
@@ -13,16 +12,16 @@ import type { StartRealService } from "./real-service.ts";
 /**
  * Starts empty services for each run, or throws `NoVerdict`.
  *
- * @param sharesLoopback Whether the nodes' `localhost` may be that of this process.
+ * @param needsUsualPorts Whether the nodes' `localhost` may be that of this process, without a guard that redirects its ports.
  */
-export function boardServices(services: readonly BuiltInService[], sharesLoopback: boolean): StartRealService {
+export function boardServices(services: readonly BuiltInService[], needsUsualPorts: boolean): StartRealService {
   return async ({ bench }, forward) => {
     const nodes = bench.boards.map(({ name }) => name);
     const routes = await ServiceRoutes.open(nodes, services, (node, upstream) => forward(node, upstream, true));
     const { boards, usualPorts, close } = await startCleanly(async (atEnd) => {
       const boards = await ServiceBoards.start(services, routes.listenersOf, atEnd);
       routes.leadTo(boards);
-      return { boards, usualPorts: sharesLoopback ? await openUsualPorts(nodes, services, routes, atEnd) : [] };
+      return { boards, usualPorts: needsUsualPorts ? await openUsualPorts(services, routes, atEnd) : [] };
     }).catch((error: unknown) => {
       if (!(error instanceof BenchFailure)) throw error;
       throw new NoVerdict(`The services of --with did not start. ${error.message}`, { cause: error });
@@ -30,6 +29,7 @@ export function boardServices(services: readonly BuiltInService[], sharesLoopbac
     return {
       variablesOf: (node) => routes.variablesOf(node),
       portsOf: (node) => routes.portsOf(node),
+      openPorts: usualPorts.flatMap(({ port, isTaken }) => (isTaken ? [] : port)),
       followFaults: ({ isFailingOver }) => boards.setFailover(isFailingOver),
       async stop() {
         const ofBoards = await boards.findDoubt().finally(close);
@@ -39,19 +39,12 @@ export function boardServices(services: readonly BuiltInService[], sharesLoopbac
   };
 }
 
-/** A `NAME=value` that identifies the processes of a node, since its variables name its own forwarders. */
-export function markOf(variables: Readonly<Record<string, string>>): string {
-  return Object.entries(variables)[0]?.join("=") ?? "";
-}
-
 async function openUsualPorts(
-  nodes: readonly string[],
   services: readonly BuiltInService[],
   routes: ServiceRoutes,
   atEnd: AtEnd,
 ): Promise<readonly UsualPort[]> {
-  const owners = new SocketOwners(new Map(nodes.map((node) => [node, markOf(routes.variablesOf(node))])));
-  const ports = services.map((service) => new UsualPort(service, routes, owners));
+  const ports = services.map((service) => new UsualPort(service, routes));
   for (const port of ports) {
     atEnd(() => port.close());
     await port.open();

@@ -1,5 +1,6 @@
 /** How a stage takes over a run, in place of its load and its faults. */
 
+import type { Place } from "../../../device/program/protocol/sockets.ts";
 import type { Random } from "../../../device/random.ts";
 import type { Flight, NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import type { Clients } from "../clients/clients.ts";
@@ -42,6 +43,8 @@ export type Director = {
 export type DirectedSettings = RunSettings & {
   readonly createDirector?: (settings: RunSettings, parts: DirectorParts) => Director;
   readonly ports?: KnownPorts | undefined;
+  /** Called with each port of `localhost` that a node has tried, and that leads to no node. */
+  readonly onForeignPort?: (place: Place) => void;
   readonly startServices?: StartServices | undefined;
   readonly createServiceReaders?: () => ServiceReaders;
 };

@@ -12,7 +12,8 @@ import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import { addressVariables, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
-import { NodeFailure, UnknownPorts } from "../programs/failures.ts";
+import { NodeFailure, OutsideWorld, UnknownPorts } from "../programs/failures.ts";
+import { RunGuard } from "../programs/guard/run-guard.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import type { CapturedOutput } from "../programs/modules/captured-output.ts";
 import { type Guard, withGuard } from "../programs/modules/guard.ts";
@@ -60,6 +61,9 @@ export type RunTools = {
   readonly openJournal?: () => JournalWriter | undefined;
 };
 
+/** Those of a start before the runs. */
+export type ProbeTools = RunTools & { readonly connections: RunGuard };
+
 /** Executes one run. */
 export type ExecuteRun = (settings: RunSettings, tools: RunTools) => Promise<RecordedRun>;
 
@@ -84,7 +88,8 @@ export async function executeRun(
     ports: program.ports,
     lacksWallClock: !program.command.hasWallClock,
   };
-  const record = (guard: Guard | null, network: RealNetwork | null = null) => {
+  const record = (guard: Guard | null, sockets: Sockets | null = null) => {
+    const { network, connections } = sockets ?? {};
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
       tools.onErrorLine?.(node, line);
@@ -92,9 +97,15 @@ export async function executeRun(
     if (program.kind === "module" && program.output !== undefined)
       program.output.target = { logFolder: tools.logFolder, onErrorLine };
     const driver: RunDriver = new RunDriver(
-      { ...settings, ...readers, startServices, ...ofCommand },
-      startHostOf(program, settings, { data, ledgers, network }, { ...tools, onErrorLine }),
-      tools.watcher,
+      {
+        ...settings,
+        ...readers,
+        startServices,
+        ...ofCommand,
+        onForeignPort: (place) => connections?.noteRefusal(place),
+      },
+      startHostOf(program, settings, { data, ledgers, ...sockets }, { ...tools, onErrorLine }),
+      { ...tools.watcher, isInterrupted: () => network?.hasStray === true || tools.watcher.isInterrupted() },
       guard,
       data,
     );
@@ -104,21 +115,27 @@ export async function executeRun(
   };
   if (program.kind === "module") return { ...(await withGuard(record)), logLines: log.lines };
   const network = await RealNetwork.open(settings, program);
-  const result = await record(null, network)
+  const connections = await RunGuard.open(program.guarding ?? { kind: "lacking" }, tools.cleanup, program.servers);
+  const result = await record(null, { network, connections })
     .finally(() => network.close())
     .finally(() => ledgers.remove())
     .then((recorded) => network.complete(recorded))
     .catch((error: unknown) => {
       data.finish("unknown");
+      connections.close();
       throw error;
     });
   const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
   const ofRun = (result.bypasses ?? []).map((bypass) => data.withOriginalPath(bypass));
   const { written, bypasses, sharing, outsideChanges, fileDoubt } = data.finish(program.keepsTurns ? state : "unknown");
+  const { refused, served } = connections.close(result.openedPorts?.map(({ port }) => port));
+  if (hasServers(settings) && served.length > 0)
+    throw new OutsideWorld(`the program starts a server of its own, at ${served[0]}`, true);
   const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
   if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
   return {
     ...result,
+    refused,
     writtenFiles: written,
     outsideChanges,
     fileDoubt,
@@ -156,17 +173,16 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   return { ...run.result(failure), ...observed, ...(delays !== null && { delays }), ...(library && { library }) };
 }
 
+/** What watches and guards the real sockets of processes. */
+type Sockets = { readonly network: RealNetwork; readonly connections: RunGuard };
+
 /** What the processes of one run share. */
-type HostParts = {
-  readonly data: DataDirectories;
-  readonly ledgers: TimestampLedgers;
-  readonly network: RealNetwork | null;
-};
+type HostParts = Partial<Sockets> & { readonly data: DataDirectories; readonly ledgers: TimestampLedgers };
 
 function startHostOf(
   program: NodeProgram,
   settings: RunSettings,
-  { data, ledgers, network }: HostParts,
+  { data, ledgers, network, connections }: HostParts,
   { cleanup, logFolder, onErrorLine, transcript, awaitsLog = transcript !== undefined }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
@@ -198,9 +214,10 @@ function startHostOf(
       if (initFields?.isBackend !== true) network?.noteReady(node);
       listener.onReady(node);
     };
+    const own = ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id)));
     const host = new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
-      ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id))),
+      connections?.commandFor(own, network?.reachOf(start.id)) ?? own,
       keepsTurns,
       { ...tools, onKill, hasForwarders: settings.isRealTime, initFields },
       { ...listener, onReady },

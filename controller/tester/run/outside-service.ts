@@ -18,13 +18,12 @@ const tlsHandshake = Buffer.of(0x16, 0x03);
 export function outsideService(variable: OutsideVariable): StartRealService {
   return async ({ bench }, forward): Promise<RealService> => {
     await requireReachable(variable);
-    const seen: { isUsed: boolean; renamedForTls: string | null } = { isUsed: false, renamedForTls: null };
+    const seen: { renamedForTls: string | null } = { renamedForTls: null };
     const forwardTo = async (server: Endpoint, node: string): Promise<Endpoint> => {
       // A certificate may be for this name.
       const host = server.host === "localhost" ? server.host : "127.0.0.1";
       const isRenamed = host !== server.host && server.path === undefined;
       const tap = (from: EndName, bytes: Buffer): void => {
-        seen.isUsed = true;
         if (from === "near" && isRenamed && tlsHandshake.equals(bytes.subarray(0, 2))) seen.renamedForTls = server.host;
       };
       return { host, port: await forward(node, () => ({ ...server, tap })) };
@@ -36,7 +35,6 @@ export function outsideService(variable: OutsideVariable): StartRealService {
       variablesOf: (node) => ({ [variable.name]: texts.get(node) ?? "" }),
       amend: (result) => ({
         ...result,
-        ...(seen.isUsed && { outsideServer: variable.name }),
         ...(seen.renamedForTls !== null &&
           hasNeverWorked(result) &&
           tlsDoubt(variable.name, seen.renamedForTls, result)),

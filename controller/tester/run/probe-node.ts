@@ -8,14 +8,14 @@ import { count } from "../../base/words.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { namedAddresses } from "../programs/addresses.ts";
-import { inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
+import { inRealTime, inVirtualTime, type ProgramCommand, withSimulatedNetwork } from "../programs/command.ts";
 import { EndlessTurn, NodeFailure, OutsideWorld, obstacleIn, Runaway } from "../programs/failures.ts";
 import { initiator } from "../programs/process/host.ts";
 import { parseMessage } from "../programs/process/parse-message.ts";
 import { Supervisor } from "../programs/process/supervisor.ts";
 import { type Allowance, forStart, lateStart, lateTurn } from "../programs/process/time-limit.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
-import type { RunTools } from "./execute.ts";
+import type { ProbeTools } from "./execute.ts";
 
 /** For a second start, if the first has used up its own time. */
 const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
@@ -32,7 +32,7 @@ type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };
 export async function findWhetherItKeepsTurns(
   command: ProgramCommand,
   settings: ProbeSettings,
-  tools: RunTools,
+  tools: ProbeTools,
 ): Promise<boolean> {
   const first = await probe(command, settings, tools, { offersTurns: true, allowance: forStart });
   if (typeof first === "boolean") return first;
@@ -52,7 +52,7 @@ export async function findWhetherItKeepsTurns(
 async function probe(
   command: ProgramCommand,
   settings: ProbeSettings,
-  { cleanup, logFolder }: RunTools,
+  { cleanup, logFolder, connections }: ProbeTools,
   { offersTurns, allowance }: { readonly offersTurns: boolean; readonly allowance: Allowance },
 ): Promise<boolean | Failed> {
   const nodes = settings.bench.boards.map(({ name }) => name);
@@ -65,7 +65,7 @@ async function probe(
         ADRIFT_SEED: "0",
         ADRIFT_PROBE: "1",
       }
-    : command.environment;
+    : inRealTime(command).environment;
   const directories = new DataDirectories(cleanup);
   const probed = directories.commandFor(node, { ...command, environment });
   const started: { process: Supervisor | null } = { process: null };
@@ -105,7 +105,7 @@ async function probe(
         if (notice.type === "turn") onTurn(notice.wake);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
-      started.process = new Supervisor(node, probed, log, cleanup, { onLine, onFailure });
+      started.process = new Supervisor(node, connections.commandFor(probed), log, cleanup, { onLine, onFailure });
       started.process.setLimit(allowance, (overrun) =>
         hasAccepted ? lateTurn(start, overrun) : lateStart(node, overrun),
       );

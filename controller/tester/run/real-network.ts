@@ -1,13 +1,12 @@
 /** Joins the real sockets of processes to a run: its forwarders and services, and what they mean for the verdict. */
 
-import { isLoopback } from "../../../device/broker/loopback.ts";
-import { isHttpResponse } from "../../check/workloads/http-calls.ts";
+import type { NamedServer } from "../../../device/program/protocol/guard.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import type { OutsideWorld } from "../programs/failures.ts";
+import type { Guarding, NodeReach } from "../programs/guard/run-guard.ts";
 import { addressText } from "../programs/outside/server-address.ts";
-import { likelyDatabasePorts } from "../programs/outside/variables.ts";
 import { type Conditions, Forwarders } from "../world/forwarders/forwarders.ts";
 import { PeerPaths } from "../world/forwarders/peer-paths.ts";
 import { SocketWatch } from "../world/forwarders/socket-watch.ts";
@@ -21,14 +20,15 @@ export type RealSetup = {
   /** Why faults cannot reach these addresses, as the end of a sentence. Missing if they have forwarders, or need none. */
   readonly whyDirect: string | undefined;
   readonly services: readonly StartRealService[];
+  /** Those of `--outside`. */
+  readonly servers: readonly NamedServer[];
+  readonly guarding: Guarding;
   /** Why the program has left virtual time. */
   readonly cause: OutsideWorld;
 };
 
-/** A look takes tens of milliseconds. */
-const lookEveryMs = 2_000;
-/** Linux lists a connection for this long after its end. */
-const listedUs = 60_000_000;
+/** A look takes tens of milliseconds. Without the kernel's guard, it must also stop a program that has left the test. */
+const lookEveryMs = { guarded: 2_000, unguarded: 250 } as const;
 
 /** The real network of one run. In virtual time, it only watches for servers outside the test. */
 export class RealNetwork {
@@ -42,6 +42,8 @@ export class RealNetwork {
   readonly #alive = new Map<string, () => readonly number[]>();
   #looks: NodeJS.Timeout | undefined;
   #doubt: string | null = null;
+  /** Set once a node was seen with a connection to a server that the command does not name. */
+  #stray: string | undefined;
 
   /** Opens the forwarders, and starts the services. Call `close` afterwards. */
   static async open(settings: RunSettings, setup: Partial<RealSetup>): Promise<RealNetwork> {
@@ -66,8 +68,30 @@ export class RealNetwork {
     await this.#peers.open(this.#forwarders);
     for (const start of this.#setup.services ?? [])
       this.#services.push(await start(this.#settings, (...path) => this.#forwarders.toService(...path)));
-    const look = () => this.#watch.look(Array.from(this.#alive, ([node, pids]) => [node, pids()]));
-    if (this.#settings.isRealTime) this.#looks = setInterval(look, lookEveryMs);
+    const look = (): void => {
+      this.#watch.look(Array.from(this.#alive, ([node, pids]) => [node, pids()]));
+      this.#noteStray();
+    };
+    if (this.#settings.isRealTime)
+      this.#looks = setInterval(look, lookEveryMs[this.#isUnguarded ? "unguarded" : "guarded"]);
+  }
+
+  /** Whether the run must end at once, because a node has reached a server that the command does not name. */
+  get hasStray(): boolean {
+    return this.#stray !== undefined;
+  }
+
+  /** What a node's guard must let it reach. */
+  reachOf(node: string): NodeReach {
+    const ofNodes = (this.#setup.addresses ?? []).flatMap(({ port, forwarders = {} }) => [
+      port,
+      ...Object.values(forwarders),
+    ]);
+    const usual = this.portsOf(node).filter(({ port, to }) => port !== to);
+    return {
+      ports: [...new Set([...ofNodes, ...this.#forwarders.ports])],
+      redirects: Object.fromEntries(usual.map(({ port, to }) => [port, to])),
+    };
   }
 
   /** The addresses of the services, for one node. */
@@ -117,13 +141,13 @@ export class RealNetwork {
 
   /** Adds to the result of a run what this network has seen. Call it after `close`. */
   complete(recorded: RecordedRun): RecordedRun {
-    const servers = this.#otherServers(recorded);
-    const outsideServer = servers[0]?.address ?? this.#findUnseenServer(recorded);
+    this.#noteStray();
+    const doubt = this.#stray ?? this.#doubt;
     const own: RecordedRun = {
       ...recorded,
-      ...(outsideServer !== undefined && { outsideServer }),
-      ...(this.#settings.isRealTime && this.#hasSockets && this.#reachOf(recorded, servers)),
-      ...(this.#doubt !== null && { failure: null, benchFailure: this.#doubt }),
+      ...(this.#settings.isRealTime && this.#hasSockets && this.#reachOfFaults(recorded)),
+      ...(doubt !== null && { failure: null, benchFailure: doubt }),
+      ...(this.hasStray && { interrupted: false }),
     };
     return this.#services.reduce((result, service) => service.amend?.(result) ?? result, own);
   }
@@ -133,13 +157,16 @@ export class RealNetwork {
     return isExpected || this.#services.length > 0 || this.#forwarders.isUsed || this.#watch.hasSeenSockets;
   }
 
-  #reachOf({ nodes, bypasses = [] }: RecordedRun, servers: readonly Bypass[]): Partial<RecordedRun> {
+  #reachOfFaults({ nodes, bypasses = [] }: RecordedRun): Partial<RecordedRun> {
     const { advertiser, carried } = this.#peers;
     const [node = ""] = nodes;
     const isForwarded = this.#setup.addresses?.some(({ forwarders }) => forwarders !== undefined) === true;
     const between = isForwarded ? this.#bypassesOfForwarders() : [];
     const reason = this.#setup.whyDirect;
     const direct: readonly Bypass[] = reason === undefined ? [] : [{ node, way: "connections", reason }];
+    const servers = this.#otherServers().map(
+      ({ node, remote }): Bypass => ({ node, way: "other server", address: addressText(remote) }),
+    );
     const usesPeers = carried.tcp || carried.udp || between.length > 0 || this.#watch.hasFurtherPorts;
     const isBeyondLies = usesPeers || this.#settings.workload.http !== undefined;
     const ofLies: readonly Bypass[] = isBeyondLies ? [{ node, way: "carried sockets" }] : [];
@@ -158,25 +185,27 @@ export class RealNetwork {
     return advertiser === null || this.#watch.hasSeenSockets ? seen : [{ node: advertiser, way: "sockets" }];
   }
 
-  /** With the one for which the program has left virtual time, since a look can miss a short connection. */
-  #otherServers({ nodes: [node = ""] }: RecordedRun): readonly Bypass[] {
-    const ofServices = this.portsOf(node).map(({ port }) => port);
-    const seen = this.#watch.otherServers([...this.#forwarders.ports, ...ofServices]);
-    const { host, port } = this.#setup.cause?.destination ?? {};
-    if (host === undefined || (port !== undefined && isLoopback(host) && this.#watch.isServed(port))) return seen;
-    return [...seen, { node, way: "other server", address: port === undefined ? host : addressText({ host, port }) }];
+  #otherServers() {
+    return this.#watch.otherServers([
+      ...this.#forwarders.ports,
+      ...this.#services.flatMap(({ openPorts = [] }) => openPorts),
+    ]);
   }
 
-  /** A program that connects for each request is rarely seen with a connection, but leaves many that have ended. */
-  #findUnseenServer({ calls }: RecordedRun): string | undefined {
-    if (!this.#settings.isRealTime || this.#services.length > 0) return undefined;
-    const lastUs = calls.at(-1)?.invokedAtUs ?? 0;
-    // Error responses count too, or a few connections of another program would suffice in a run with few successes.
-    const answers = calls
-      .filter(({ invokedAtUs }) => invokedAtUs > lastUs - listedUs)
-      .filter(({ outcome, answer }) => outcome === "ok" || (answer !== null && isHttpResponse(answer))).length;
-    const ports = likelyDatabasePorts(process.env).filter((port) => !this.#watch.isServed(port));
-    const server = answers === 0 ? undefined : this.#watch.findBusyServer(ports, answers / 2);
-    return server === undefined ? this.#watch.usedDatabaseSocket : addressText(server);
+  get #isUnguarded(): boolean {
+    return this.#setup.guarding?.kind === "lacking";
+  }
+
+  #noteStray(): void {
+    if (!this.#isUnguarded) return;
+    const { servers = [] } = this.#setup;
+    const stray = this.#otherServers().find(
+      ({ remote }) => !servers.some(({ hosts, port }) => port === remote.port && hosts.includes(remote.host)),
+    );
+    this.#stray ??=
+      stray &&
+      `The test was stopped, because ${stray.node} has connected to ${addressText(stray.remote)}, which the command does not name. ` +
+        "Requests may have changed the data there. Use a service of --with, or name a database for tests with --outside VARIABLE " +
+        "and --before-each.";
   }
 }

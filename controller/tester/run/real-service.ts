@@ -21,8 +21,10 @@ export type ServicePort = { readonly port: number; readonly to: number };
 export type RealService = {
   /** What a node gets in addition to its environment, or in place of it. */
   variablesOf(node: string): Readonly<Record<string, string>>;
-  /** The ports that a node needs if it has a loopback of its own. */
+  /** The ports that a node needs if it has a loopback of its own, or a guard that redirects them. */
   portsOf?(node: string): readonly ServicePort[];
+  /** The ports of this machine that it serves besides those of its forwarders. */
+  readonly openPorts?: readonly number[];
   /** Called after each action of a fault. */
   followFaults?(links: BackingLinks): void;
   /** Called when the nodes are killed and the forwarders closed. Returns why the run can have no verdict, or `null`. */

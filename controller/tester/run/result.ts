@@ -61,8 +61,8 @@ export type RecordedRun = {
   readonly reachedBefore?: readonly string[];
   /** Set if the nodes use each other's ports, and had forwarders for that. `advertiser` has sent a peer an address. */
   readonly forwardedPeers?: { readonly advertiser: string | null };
-  /** A server outside the test that the nodes have used: its address, or the variable with that. */
-  readonly outsideServer?: string;
+  /** The names and addresses outside the test that the nodes have tried to reach, in vain. */
+  readonly refused?: readonly string[];
   /** Missing on boards. */
   readonly diskStops?: readonly DiskStop[];
   /** Missing on boards, and for a program in this process. */

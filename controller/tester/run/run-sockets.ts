@@ -10,7 +10,7 @@ import { overdueUsOf } from "../clients/http/open-response.ts";
 import { SimulatedClients } from "../clients/http/simulated-clients.ts";
 import { predates, type RunSettings } from "../plan/settings.ts";
 import { serverPort } from "../programs/addresses.ts";
-import { NodeFailure, OutsideWorld, Runaway, UnknownPorts } from "../programs/failures.ts";
+import { NodeFailure, Runaway, UnknownPorts } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
 import { type KnownPorts, NodePorts } from "../world/sockets/node-ports.ts";
 import { isSocketCall } from "../world/sockets/socket-calls.ts";
@@ -47,6 +47,7 @@ export class RunSockets {
   readonly #clients: SimulatedClients;
   readonly #known: KnownPorts | undefined;
   readonly #ports: NodePorts;
+  readonly #onForeignPort: DirectedSettings["onForeignPort"];
 
   constructor(settings: DirectedSettings, parts: SocketParts) {
     const { bench, latency } = settings;
@@ -54,6 +55,7 @@ export class RunSockets {
     this.#hasServers = hasServers(settings);
     this.#parts = parts;
     this.#known = settings.ports;
+    this.#onForeignPort = settings.onForeignPort;
     this.#ports = new NodePorts(settings.ports);
     this.#network = new SocketNetwork({
       ...parts,
@@ -65,7 +67,7 @@ export class RunSockets {
       onSent: (message) => services?.machines.includes(message.src) || parts.onSent(message),
       nodes: bench.boards.map(({ name }) => name),
       ports: this.#ports,
-      onForeignPort: (node, place) => this.#leaveFor(node, place),
+      onForeignPort: (node, place) => this.#noteForeignPort(node, place),
       onListen: (node, listening) => this.#noteListener(node, listening),
       onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),
     });
@@ -124,14 +126,10 @@ export class RunSockets {
     if (isForClients && !this.#parts.traffic.isReady(node)) this.#parts.onReady(node);
   }
 
-  /** A port that no node has belongs to another program on the real machine, such as a database. */
-  #leaveFor(node: string, { address, port }: Place): void {
-    if (this.#known?.isTentative === true) return;
-    const reason = `the program uses the network outside the test (${address}, port ${port})`;
-    this.#fail(
-      node,
-      this.#known === undefined ? new UnknownPorts() : new OutsideWorld(reason, true, { host: address, port }),
-    );
+  /** A port that no node has may belong to another program on the real machine, such as a database. */
+  #noteForeignPort(node: string, place: Place): void {
+    if (this.#known === undefined) this.#fail(node, new UnknownPorts());
+    else this.#onForeignPort?.(place);
   }
 
   /** Such a cluster works on a laptop, so its refused connections would look like any other bug. */

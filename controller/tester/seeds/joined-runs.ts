@@ -10,6 +10,7 @@ import type { RecordedRun } from "../run/result.ts";
 import { measureRun } from "../verdict/costs.ts";
 import { allBypasses, faultEffects } from "../verdict/fault-reach.ts";
 import { judgeFaults } from "../verdict/faults.ts";
+import { doubtGuards } from "../verdict/guards.ts";
 import { type JudgedRun, judgeService, type RunDemands, worstOf } from "../verdict/judge.ts";
 import { judgeRecovery } from "../verdict/recovery.ts";
 import type { SeedRun } from "./seed-run.ts";
@@ -54,6 +55,7 @@ export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): Joined
     idleFaults: results.flatMap(({ idleFaults = [] }) => idleFaults),
     bypasses: results.flatMap(({ bypasses = [] }) => bypasses),
     remarks: [...new Set(results.flatMap(({ remarks = [] }) => remarks))],
+    refused: [...new Set(digests.flatMap(({ result }) => result.refused ?? []))],
     unsentRequests: results.reduce((sum, { unsentRequests }) => sum + unsentRequests, 0),
     recovery: slowestRecovery(results.flatMap(({ recovery }) => recovery ?? [])),
     totals: {
@@ -85,7 +87,7 @@ export function judgeSeries(
     ...last.promises.filter(({ name }) => name === "raft"),
     ...(answers === 0 ? [] : [kept("linearizable", reason)]),
     ...judgeService(result, demands, stalls, judgeRecovery(result, false, stalls)).map((each) => ({
-      ...each,
+      ...doubtGuards(each, result),
       calls: [],
     })),
     ...judgeFaults(demands, result),

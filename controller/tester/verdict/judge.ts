@@ -19,10 +19,10 @@ import { settleUs, type Workload, type WorkloadSettings } from "../plan/workload
 import type { GoroutineDelay } from "../programs/host-listener.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { judgeAnswers, spanOf } from "./answers.ts";
-import { doubtEarlierState } from "./earlier-state.ts";
 import { judgeFailure } from "./failure.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { excuseIfWrongPort } from "./fixed-ports.ts";
+import { doubtGuards } from "./guards.ts";
 import { judgeHangs } from "./hangs.ts";
 import { judgeRoutes } from "./http-routes.ts";
 import { judgeWithLosses } from "./losses.ts";
@@ -101,7 +101,7 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const ofCalls = judgeCalls(result, demands, isWhole, stalls, losses).map((each) =>
     excuseIfWrongPort(each, result, judgeSome),
   );
-  const promises = [...raft, ...ofCalls].map((each) => doubtEarlierState(each, result, demands.workload));
+  const promises = [...raft, ...ofCalls].map((each) => doubtGuards(each, result));
   if (isWhole && demands.isOfSeries !== true) promises.push(...judgeFaults(demands, result));
   if (unended !== "") promises.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
   const verdict = worstOf(promises) ?? (interrupted ? "unknown" : "valid");

@@ -9,8 +9,8 @@ export type BenchLine = Notice | ({ readonly type: "file" } & FileCall) | ({ rea
 type Notice =
   /** Announces that the program keeps turns. With an `obstacle`, it asks for real time instead; `usesNetwork` if that is a socket. */
   | { readonly type: "turns"; readonly obstacle?: string; readonly usesNetwork?: true }
-  /** That socket leads to a server outside the test. */
-  | { readonly type: "turns"; readonly obstacle: string; readonly host: string; readonly port?: number }
+  /** The program can stay in virtual time, but only under the kernel's guard. */
+  | { readonly type: "turns"; readonly obstacle: string; readonly needsGuard: true }
   /** In a probe: the program's version of Node is the obstacle. */
   | { readonly type: "turns"; readonly obstacle: string; readonly isOfRuntime: true }
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */

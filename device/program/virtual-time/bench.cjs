@@ -80,11 +80,16 @@ function requestRealTime(activity) {
  * The same, for a socket that is not simulated.
  *
  * @param {string} [how] Continues "the program uses the network".
- * @param {{ host: string, port?: number }} [destination] The server outside the test, or the path of its Unix socket.
  */
-function requestRealNetwork(how, destination) {
+function requestRealNetwork(how) {
   const obstacle = `the program uses the network${how === undefined ? "" : ` ${how}`}`;
-  send({ type: "turns", obstacle, usesNetwork: true, ...destination });
+  send({ type: "turns", obstacle, usesNetwork: true });
+}
+
+/** Blocks until the bench kills this process, to start the test again under the kernel's guard. */
+function requestKernelGuard() {
+  send({ type: "turns", obstacle: "the program runs native code", needsGuard: true });
+  for (;;) readLine();
 }
 
 /**
@@ -175,6 +180,7 @@ module.exports = {
   outputSize,
   post,
   receive,
+  requestKernelGuard,
   requestRealNetwork,
   requestRealTime,
   send,

@@ -63,7 +63,7 @@ export type SpawnOptions = { file: string; args?: string[]; cwd?: string | undef
 
 type ErrorCode =
   | `E${"ADDRINUSE" | "ADDRNOTAVAIL" | "CONNREFUSED" | "CONNRESET" | "NOTCONN" | "TIMEDOUT"}`
-  | `E${"AI_NODATA" | "BADF" | "CANCELED" | "INVAL" | "MSGSIZE" | "OF" | "PIPE"}`;
+  | `E${"AI_AGAIN" | "AI_NODATA" | "BADF" | "CANCELED" | "INVAL" | "MSGSIZE" | "NETUNREACH" | "NOENT" | "OF" | "PIPE"}`;
 
 /** An asynchronous call ends with an `FSReqCallback` or with `kUsePromises`. */
 export type FsBinding = FileFunctions & {
@@ -114,7 +114,12 @@ export type Job = { run: Method; ondone: Method };
 export type Codec = { write: Method; close(): void };
 
 /** What TCP and UDP handles share. */
-export type Handle = { close(onClosed?: () => void): void; getAsyncId(): number; hasRef(): boolean };
+export type Handle = {
+  close(onClosed?: () => void): void;
+  getAsyncId(): number;
+  getsockname(result: object): number;
+  hasRef(): boolean;
+};
 
 /** Node sets the callbacks. `onread` returns the next buffer if the socket has the option `onread`. */
 export type TcpHandle = Handle & {

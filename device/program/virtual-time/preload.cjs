@@ -24,15 +24,18 @@ const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dote
 if (!isDenied && "ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
 
 // Worker threads need real time, since loaders such as tsx run in one.
-if (!isDenied && "ADRIFT_REAL_TIME" in process.env) watchFilesOnly();
+if (!isDenied && "ADRIFT_REAL_TIME" in process.env) guardOnly();
 else if (isMainThread && !isDenied && !isTool()) {
   if (isFormerRun) require("./former.cjs");
   else if (readsFromBench()) install();
-  else watchFilesOnly();
-} else if (!isDenied && !isFormerRun) require("./disk/real-time.cjs").watchFilesOnly(false);
+  else guardOnly();
+} else if (!isDenied && !isFormerRun) guardOnly(false);
 
-function watchFilesOnly() {
-  require("./disk/real-time.cjs").watchFilesOnly(!isLauncher() && !entry.endsWith("http-adapter.cjs"));
+/** Keeps the process from the user's servers and files, and changes nothing else. */
+function guardOnly(isProgram = !isLauncher() && !entry.endsWith("http-adapter.cjs")) {
+  require("./guard/index.cjs").guardConnections(__filename, true);
+  require("./disk/real-time.cjs").watchFilesOnly(isProgram);
+  syncBuiltinESMExports();
 }
 
 /** Whether this process is a launcher such as npx, which needs real time. */
@@ -77,12 +80,18 @@ function readsFromBench() {
 function install() {
   require("./module-cache.cjs").useModuleCache();
   const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle(__filename) : null;
-  if (obstacle !== null) return require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
+  if (obstacle !== null) {
+    require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
+    return guardOnly(false);
+  }
   // Timers come first, because `node:net` keeps those that it finds when it is loaded.
   require("./timers.cjs").replaceTimers();
   require("./turns.cjs").keepTurns();
   const hasNetwork = "ADRIFT_NETWORK" in process.env && require("./sockets/index.cjs").simulateSockets();
+  const guard = require("./guard/index.cjs");
+  guard.guardConnections(__filename, !hasNetwork);
   require("./outside.cjs").watchOutside(hasNetwork);
+  guard.watchForNativeCode(require("./bench.cjs").requestKernelGuard);
   require("./channels.cjs").unrefChannels();
   // The journal and the ledger of timestamps need the real clock, and the real file operations.
   require("./disk/journal.cjs").beginJournal();

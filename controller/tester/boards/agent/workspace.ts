@@ -23,6 +23,8 @@ import { LoopDisk } from "../../../bench/disks/loop-disk.ts";
 import { MountSpace } from "../../../bench/disks/mount-space.ts";
 import { needsPrepared } from "../../../experiment/fault-kinds.ts";
 import type { ProgramCommand } from "../../programs/command.ts";
+import { type KernelGuard, underKernelGuard } from "../../programs/guard/kernel-guard.ts";
+import { childOf } from "../../programs/process/meter.ts";
 import { findPython, withPythonSettings } from "../../programs/python.ts";
 import type { AgentSetup, NetworkSetup } from "../protocol.ts";
 import { mirrorMachine, shareFolders, sharingWords } from "./mirror.ts";
@@ -158,7 +160,14 @@ export class Workspace {
     const { ownsOutput = false, adapter } = this.#setup.program;
     const { wrappers = 0, ...command } = this.#command();
     const isAdapter = adapter !== undefined;
-    return { ...command, ownsOutput, isAdapter, wrappers: isAdapter ? wrappers + 1 : wrappers };
+    const whole = { ...command, ownsOutput, isAdapter, wrappers: isAdapter ? wrappers + 1 : wrappers };
+    return this.#guard === null ? whole : underKernelGuard(whole, this.#guard);
+  }
+
+  /** `null` if the program has a network namespace of its own. */
+  get #guard(): KernelGuard | null {
+    const { guard, network } = this.#setup;
+    return this.unconfined !== null || network?.kind === "loopback" ? guard : null;
   }
 
   #command(): ProgramCommand {
@@ -244,8 +253,7 @@ export class Workspace {
 
   /** The first process in the namespace of the program with this process; `null` while it has no namespace. */
   firstProcessOf(pid: number): number | null {
-    if (this.unconfined !== null) return null;
-    return Number(orElse(() => readFileSync(`/proc/${pid}/task/${pid}/children`, "latin1"), "")) || null;
+    return this.unconfined === null ? (childOf(this.#behindGuard(pid)) ?? null) : null;
   }
 
   /** Which limit the confined program with this process exceeds, as part of a sentence; `null` if none. */
@@ -270,11 +278,16 @@ export class Workspace {
 
   /** The folders in `/proc` of the confined program with this process, and of all that it has started. */
   processesOf(pid: number): readonly string[] {
-    const processes = `/proc/${pid}/root/proc`;
+    const processes = `/proc/${this.#behindGuard(pid)}/root/proc`;
     return orElse(() => readdirSync(processes), [])
       .filter((name) => /^\d+$/.test(name))
       .map((name) => join(processes, name))
       .filter((each) => statusOf(each).includes(`\nUid:\t${this.#setup.userId}\t`));
+  }
+
+  /** The process of the command itself; 0 until the guard has started it. */
+  #behindGuard(pid: number): number {
+    return this.#guard === null ? pid : (childOf(pid) ?? 0);
   }
 
   /** A large file lies beside the disk, which each power cut copies. `enter` mounts it over its beginning among the files. */

@@ -1,17 +1,14 @@
 /** The server's process, as a child of the adapter. Each ends with the other. */
 
 import { isIPv4 } from "node:net";
-import { constants } from "node:os";
 import { setTimeout as sleep } from "node:timers/promises";
 import { spawn } from "cross-spawn";
 import { type NodeAddress, serverVariables } from "../../programs/addresses.ts";
 import { listeningHost, loopbackHosts, ownSource } from "../../programs/local-ports.ts";
+import { endWith } from "../../programs/process/wrapper.ts";
 import type { Endpoint } from "./adapter-client.ts";
 
 const pollMs = 10;
-
-/** What a shell returns for a command that it cannot start. */
-const notStartedStatus = 127;
 
 /** Starts the server. Returns a function that waits until it listens, for which the bench limits the time. */
 export async function startServer(
@@ -30,11 +27,7 @@ export async function startServer(
   const env = { ...process.env, ...serverVariables(node, addresses) };
   // It stays in the adapter's process group, which the bench signals. Its input stays open, since some tools exit at its end.
   const server = spawn(file, args, { env, stdio: ["pipe", "inherit", "inherit"], windowsHide: true });
-  server.once("error", ({ message }) => {
-    console.error(`The server could not be started: ${message}.`);
-    process.exit(notStartedStatus);
-  });
-  server.once("exit", endLike);
+  endWith(server);
   process.once("exit", () => server.kill("SIGKILL"));
 
   return async () => {
@@ -45,13 +38,4 @@ export async function startServer(
       await sleep(pollMs);
     }
   };
-}
-
-/** Ends this process as the server has ended, which the bench then reports. */
-function endLike(status: number | null, signal: NodeJS.Signals | null): never {
-  if (signal === null) process.exit(status);
-  // SIGUSR1 would open Node's debugger.
-  if (signal !== "SIGUSR1") process.kill(process.pid, signal);
-  // Node survives some signals, such as SIGPIPE. A shell reports them with this status.
-  process.exit(128 + constants.signals[signal]);
 }

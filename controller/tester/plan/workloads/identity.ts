@@ -7,7 +7,6 @@ import { answered, type Workload } from "./workload.ts";
 export const echo: Workload = {
   answers: { echo: { echo: "anything" } },
   isAlwaysAvailable: true,
-  isStateless: true,
   start: () => {
     let count = 0;
     return {
@@ -31,7 +30,6 @@ export const echo: Workload = {
 /** Nodes issue identifiers. */
 export const uniqueIds: Workload = {
   answers: { generate: { id: "anything" } },
-  isStateless: true,
   start: () => ({ next: () => ({ type: "generate" }), final: () => null }),
   judge: (calls) => {
     const issued = new Map<string, Call>();

@@ -29,8 +29,6 @@ export type Workload = {
   readonly readinessRequest?: Body | undefined;
   /** Whether every request must succeed, in a run without faults. */
   readonly isAlwaysAvailable?: true;
-  /** Whether its answers must be right whatever data the nodes have begun with. */
-  readonly isStateless?: true;
   /** How long a client waits for an answer, if it differs from the default. */
   readonly patienceMs?: number;
   /** Whether a request may stay unanswered although no fault has touched it. Without this function, all may. */

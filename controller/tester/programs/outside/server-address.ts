@@ -13,7 +13,7 @@ export type ServerAddress = {
 export class BadAddress extends Error {}
 
 /** The usual ports of databases and brokers, by the schemes of their URLs. */
-export const databasePorts: ReadonlyMap<string, number> = new Map(
+const databasePorts: ReadonlyMap<string, number> = new Map(
   Object.entries({
     "postgres postgresql postgis": 5432,
     "mysql mysql2 mariadb": 3306,

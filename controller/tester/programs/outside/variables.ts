@@ -1,8 +1,11 @@
 /** Finds the user's own servers in the environment. */
 
+import { lookup } from "node:dns/promises";
+import { realpathSync } from "node:fs";
+import type { NamedServer } from "../../../../device/program/protocol/guard.ts";
 import { orElse } from "../../../base/file-system.ts";
 import { UserError } from "../../../base/shell.ts";
-import { BadAddress, databasePorts, parseServerAddress, type ServerAddress } from "./server-address.ts";
+import { BadAddress, parseServerAddress, type ServerAddress } from "./server-address.ts";
 
 /** A variable of `--outside`. */
 export type OutsideVariable = ServerAddress & { readonly name: string };
@@ -28,11 +31,14 @@ export function readOutsideVariables(
   });
 }
 
-/** The ports at which a program may find a database: the usual ones, and those in its environment, except for the web's. */
-export function likelyDatabasePorts(environment: NodeJS.ProcessEnv): readonly number[] {
-  const named = Object.entries(environment).flatMap(([name, text = ""]) => {
-    if (/.PORT$/.test(name)) return Number(text);
-    return /^https?:/.test(text) ? [] : orElse(() => parseServerAddress(text).servers.map(({ port }) => port), []);
-  });
-  return [...new Set([...databasePorts.values(), ...named])];
+/** The servers with all addresses at which a program may find them. */
+export function namedServersOf(variables: readonly OutsideVariable[]): Promise<readonly NamedServer[]> {
+  const all = variables.flatMap(({ servers }) => servers);
+  return Promise.all(
+    all.map(async ({ host, port, path }) => {
+      if (path !== undefined) return { hosts: [path, orElse(() => realpathSync(path), path)], port };
+      const found = await lookup(host, { all: true }).catch(() => []);
+      return { hosts: [host.toLowerCase(), ...found.map(({ address }) => address)], port };
+    }),
+  );
 }

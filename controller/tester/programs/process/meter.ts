@@ -48,6 +48,11 @@ export function familyOf(first: number): readonly number[] {
   return [...new Set(Array.from(threadsOf(first).values(), ({ pid }) => pid))];
 }
 
+/** The first child of a process; `undefined` if it has none. */
+export function childOf(pid: number): number | undefined {
+  return numbersIn(`/proc/${pid}/task/${pid}/children`)[0];
+}
+
 /** Processes and threads may end at any time, and other systems have no such files. */
 function threadsOf(first: number): ReadonlyMap<string, ThreadTimes> {
   const threads = new Map<string, ThreadTimes>();

@@ -1,6 +1,5 @@
 /** Reads the tables of sockets in `/proc`. They are empty except on Linux. */
 
-import { spawnSync } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { SocketAddress } from "node:net";
 import { orElse } from "../../../base/file-system.ts";
@@ -40,11 +39,11 @@ export function namedSockets(pid: number | "self" = "self"): readonly NamedSocke
   return all.filter(({ path }) => path !== "" && !/\/tsx-/.test(path));
 }
 
-/** The inode of the other end of each connected Unix socket. `/proc` lacks these, so it is `null` without the program `ss`. */
-export function unixPeers(): ReadonlyMap<string, string> | null {
-  const { status, stdout } = spawnSync("ss", ["-xn"], { encoding: "latin1", timeout: 5_000 });
-  if (status !== 0) return null;
-  return new Map(Array.from(stdout.matchAll(/ (\d+) +\* (\d+) *$/gm), ([, own = "", peer = ""]) => [own, peer]));
+/** The text of an address of 4 or 16 bytes. One of IPv4 stays so on a socket for IPv6. */
+export function ipAddressOf(bytes: Buffer): string {
+  const digits = bytes.toString("hex");
+  if (/^(?:0{20}ffff)?.{8}$/.test(digits)) return bytes.subarray(-4).join(".");
+  return new SocketAddress({ address: digits.replace(/(.{4})(?!$)/g, "$1:"), family: "ipv6" }).address;
 }
 
 function rowsOf(pid: number | "self", table: string): readonly (readonly string[])[] {
@@ -52,12 +51,8 @@ function rowsOf(pid: number | "self", table: string): readonly (readonly string[
   return lines.map((line) => line.trim().split(/\s+/));
 }
 
-/** An address consists of little-endian words. One of IPv4 stays so on a socket for IPv6. */
+/** An address consists of little-endian words. */
 function endpointOf(text: string): Endpoint {
   const [words = "", portDigits = ""] = text.split(":");
-  const bytes = Buffer.from(words.replace(/^0{16}FFFF0000/, ""), "hex").swap32();
-  const port = Number.parseInt(portDigits, 16);
-  if (bytes.length === 4) return { host: bytes.join("."), port };
-  const address = bytes.toString("hex").replace(/(.{4})(?!$)/g, "$1:");
-  return { host: new SocketAddress({ address, family: "ipv6" }).address, port };
+  return { host: ipAddressOf(Buffer.from(words, "hex").swap32()), port: Number.parseInt(portDigits, 16) };
 }

@@ -19,7 +19,7 @@ import { goHeadline, goReportLines, readGoReport } from "../go-report.ts";
 import { messageDescriptor } from "../modules/compiled.ts";
 import { markVariable, processesOf } from "./daemons.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
-import { familyOf, ProcessMeter } from "./meter.ts";
+import { childOf, familyOf, ProcessMeter } from "./meter.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 
@@ -244,7 +244,8 @@ export class Supervisor {
 
   /** Works only on Linux, where `/proc` shows the memory use of a process. */
   #checkMemory(): void {
-    const mib = residentMib(this.#child.pid);
+    const { pid } = this.#child;
+    const mib = residentMib(pid !== undefined && this.#command.isUnderGuard === true ? childOf(pid) : pid);
     if (mib > memoryMibMax) {
       const text = `${this.#name} uses ${mib} MiB of memory, more than the allowed ${memoryMibMax} MiB. Does a list grow without end?`;
       this.#fail(new Runaway(text));

@@ -1,28 +1,23 @@
 /** Watches the real sockets of a run's nodes, for traffic that passes no forwarder. It sees nothing except on Linux. */
 
 import { isLoopback } from "../../../../device/broker/loopback.ts";
-import type { Endpoint } from "../../../bench/local/link.ts";
 import type { NodeAddress } from "../../programs/addresses.ts";
 import type { Bypass } from "../../programs/bypass.ts";
 import { ownSource } from "../../programs/local-ports.ts";
 import { addressText } from "../../programs/outside/server-address.ts";
 import { socketInodesOf } from "../../programs/process/open-resources.ts";
-import { type InternetSocket, internetSockets, namedSockets, unixPeers } from "../../programs/process/socket-table.ts";
+import { type InternetSocket, internetSockets, namedSockets } from "../../programs/process/socket-table.ts";
 
 type OwnSocket = InternetSocket & { readonly node: string };
 
 const dnsPort = 53;
-/** The usual names of the Unix sockets of databases. */
-const databaseSocket = /(\.s\.PGSQL\.\d+|(mysql|maria|redis|valkey|mongo|memcache)[^/]*)$/;
 /** Linux chooses ports from this one on for sockets that ask for none. */
 const ephemeralPortMin = 32_768;
 
 /** What the looks during one run have shown. All collections only grow. */
 export class SocketWatch {
-  /** A database's Unix socket to which a node has connected. If the client is not known, any new connection counts. */
-  usedDatabaseSocket: string | undefined;
   readonly #addresses: readonly NodeAddress[];
-  /** The connections of this machine from before the run. Those on Unix sockets are listed by their inodes. */
+  /** The connections of this machine from before the run. */
   readonly #earlier: ReadonlySet<string>;
   /** Its other connections, also those that have ended and so have no owner. */
   readonly #connections = new Map<string, InternetSocket>();
@@ -34,9 +29,7 @@ export class SocketWatch {
   /** @param addresses Empty in virtual time, where no look is taken before the run. */
   constructor(addresses: readonly NodeAddress[]) {
     this.#addresses = addresses;
-    this.#earlier = new Set(
-      addresses.length === 0 ? [] : [...internetSockets("tcp").map(keyOf), ...namedSockets().map(({ inode }) => inode)],
-    );
+    this.#earlier = new Set(addresses.length === 0 ? [] : internetSockets("tcp").map(keyOf));
   }
 
   get hasSeenSockets(): boolean {
@@ -65,38 +58,18 @@ export class SocketWatch {
     keepOwn(internetSockets("udp"), this.#udp);
     for (const socket of tcp)
       if (!socket.isListening && !this.#earlier.has(keyOf(socket))) this.#connections.set(keyOf(socket), socket);
-    const named = namedSockets();
-    for (const node of named.flatMap(({ inode }) => owners.get(inode) ?? [])) this.#named.add(node);
-    const accepted = named.filter(
-      ({ inode, path, isConnected }) =>
-        isConnected && !owners.has(inode) && !this.#earlier.has(inode) && databaseSocket.test(path),
-    );
-    if (accepted.length === 0 || this.usedDatabaseSocket !== undefined) return;
-    const peers = unixPeers();
-    this.usedDatabaseSocket = accepted.find(({ inode }) => peers === null || owners.has(peers.get(inode) ?? ""))?.path;
+    for (const node of namedSockets().flatMap(({ inode }) => owners.get(inode) ?? [])) this.#named.add(node);
   }
 
   /** The connections of nodes to servers that are neither nodes nor forwarders. */
-  otherServers(forwarderPorts: readonly number[]): readonly Bypass[] {
+  otherServers(forwarderPorts: readonly number[]): readonly OwnSocket[] {
     const served = this.#servedPorts();
     const isOfTest = ({ local, remote }: InternetSocket): boolean =>
       (isLoopback(remote.host) || remote.host === local.host) &&
       (served.has(remote.port) || forwarderPorts.includes(remote.port));
-    return [...this.#tcp.values()]
-      .filter((socket) => !served.has(socket.local.port) && socket.remote.port !== dnsPort && !isOfTest(socket))
-      .map(({ node, remote }) => ({ node, way: "other server", address: addressText(remote) }));
-  }
-
-  /** Whether a node listens on this port, or has done so. */
-  isServed(port: number): boolean {
-    return this.#servedPorts().has(port);
-  }
-
-  /** The server at one of these ports that has had at least so many connections, from whichever process. */
-  findBusyServer(ports: readonly number[], connectionsMin: number): Endpoint | undefined {
-    const ends = [...this.#connections.values()].flatMap(({ local, remote }) => [local, remote]);
-    const endsAt = (wanted: number) => ends.filter(({ port }) => port === wanted);
-    return ports.map(endsAt).find(({ length }) => length >= connectionsMin)?.[0];
+    return [...this.#tcp.values()].filter(
+      (socket) => !served.has(socket.local.port) && socket.remote.port !== dnsPort && !isOfTest(socket),
+    );
   }
 
   /**

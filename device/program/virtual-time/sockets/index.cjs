@@ -9,6 +9,7 @@
 /** @import { Bindings } from "../internals.ts" */
 const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
+const { launcherSocket } = require("../guard/rules.cjs");
 const { callerFile, intercept, nativeBinding } = require("../intercept.cjs");
 const { isServer } = require("./machine.cjs");
 
@@ -22,26 +23,25 @@ function simulateSockets() {
   require("./udp.cjs").replaceUdp();
   require("./socket-timers.cjs").replaceSocketTimers();
   if (isServer) require("./names.cjs").replaceHost();
-  watchOtherSockets();
+  watchUnixSockets();
   keepUnreadResponses();
   return true;
 }
 
-/** TLS works on the native socket, with its own randomness. A Unix socket leads to a process outside the test. */
-function watchOtherSockets() {
-  intercept(defined(nativeBinding("tls_wrap")), "wrap", (wrap, args) => {
-    requestRealNetwork("with TLS");
-    return wrap(...args);
+/** A server on a Unix socket needs real time. Without one, such a socket can only lead outside the test. */
+function watchUnixSockets() {
+  const { pathAmong, refuseUnixSocket } = require("../guard/real-sockets.cjs");
+  const { prototype } = defined(nativeBinding("pipe_wrap")).Pipe;
+  intercept(prototype, "bind", (bind, args) => {
+    const path = pathAmong(args);
+    if (launcherSocket.test(path)) return bind(...args);
+    requestRealNetwork(`through the Unix socket ${args[0]}`);
+    return 0;
   });
-  for (const name of ["bind", "connect"]) {
-    intercept(defined(nativeBinding("pipe_wrap")).Pipe.prototype, name, (original, args) => {
-      const path = args.find((each) => typeof each === "string");
-      // The launcher tsx talks to its child through such a socket.
-      if (/[\\/]tsx-/.test(path ?? "")) return original(...args);
-      requestRealNetwork(`through the Unix socket ${path}`, name === "connect" ? { host: String(path) } : undefined);
-      return 0;
-    });
-  }
+  intercept(prototype, "connect", (connect, args) => {
+    const path = pathAmong(args);
+    return launcherSocket.test(path) ? connect(...args) : refuseUnixSocket(path);
+  });
 }
 
 /** `fetch` aborts a response that is collected unread. When that happens depends on the machine, so here it never does. */

@@ -4,6 +4,8 @@
 /** @import { Place, ServicePlace } from "../../protocol/sockets.ts" */
 const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
+const { record } = require("../guard/journal.cjs");
+const { addressText, withoutMapping } = require("../guard/rules.cjs");
 const { createRandom } = require("../seeded.cjs");
 
 /** An HTTP server gets its requests over the network. Any other program reads them from standard input. */
@@ -59,12 +61,11 @@ class Ports {
   }
 
   /**
-   * Finds the simulated place of a destination. For all that is no node or backing service, the test must change to real time.
-   * The bench decides that for a loopback port, which may be another node's, or that of a database on the real machine.
+   * Finds the simulated place of a destination. The bench decides about a loopback port, which may be another node's.
    *
    * @param {string} given
    * @param {number} port
-   * @returns {Place | null}
+   * @returns {Place | null} `null` if it is outside the test, and so unreachable.
    */
   route(given, port) {
     const address = { "0.0.0.0": loopback.v4, "::": loopback.v6 }[given] ?? withoutMapping(given);
@@ -74,7 +75,7 @@ class Ports {
     );
     if (service !== undefined) return { address: service.address, port };
     if (isLoopback(address)) return { address, port };
-    requestRealNetwork(`outside the test (${given}, port ${port})`, { host: given, port });
+    record({ refused: addressText(address, port) });
     return null;
   }
 }
@@ -91,7 +92,7 @@ function addressesOf(given, isOnlyV6) {
   if (address === "0.0.0.0") return [defined(ownAddress), loopback.v4];
   if (address === "::") return isOnlyV6 ? [loopback.v6] : [defined(ownAddress), loopback.v4, loopback.v6];
   if (address === ownAddress || isLoopback(address)) return [address];
-  if (!nodeAddresses.includes(address)) requestRealNetwork(`outside the test (${given})`);
+  if (!nodeAddresses.includes(address)) requestRealNetwork(`of this machine (${given})`);
   return [];
 }
 
@@ -117,11 +118,6 @@ function socketAddress({ address, port }, isV6) {
 /** @param {string} address */
 function isLoopback(address) {
   return address === loopback.v4 || address === loopback.v6;
-}
-
-/** @param {string} address */
-function withoutMapping(address) {
-  return address.replace(/^::ffff:(?=\d+\.)/i, "");
 }
 
 module.exports = {

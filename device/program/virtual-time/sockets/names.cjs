@@ -1,16 +1,18 @@
 "use strict";
-/** Name lookups. Only the nodes, their backing services and `localhost` have names in the simulated network; any other changes the test to real time. */
+/** Name lookups. Only the nodes, their backing services and `localhost` have names in the simulated network; any other fails, as without a network. */
 
 /** @import { Request } from "../internals.ts" */
 const { AsyncResource } = require("node:async_hooks");
 const os = require("node:os");
-const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
+const { record } = require("../guard/journal.cjs");
+const { queriesOf } = require("../guard/real-sockets.cjs");
 const { intercept, nativeBinding } = require("../intercept.cjs");
 const { inStep, uv } = require("./handles.cjs");
 const { isLoopback, loopback, nodeAddresses, nodes, ownAddress, ownName, services } = require("./machine.cjs");
 
 const ttlSeconds = 60;
+const refusalMs = 1;
 
 /** Replaces the system's resolver, and the DNS client behind `dns.resolve`. */
 function replaceLookups() {
@@ -18,18 +20,18 @@ function replaceLookups() {
   intercept(binding, "getaddrinfo", (_original, [request, name, family]) => {
     if (name.toLowerCase() === "localhost") return answer(request, 0, [family === 6 ? loopback.v6 : loopback.v4]);
     const address = addressOf(name);
-    if (address === undefined) return leave(name);
+    if (address === undefined) return refuse(request, name, uv.UV_EAI_AGAIN);
     return family === 6 ? answer(request, uv.UV_EAI_NODATA, null) : answer(request, 0, [address]);
   });
   intercept(binding, "getnameinfo", (_original, [request, address, port]) => {
     const name = isLoopback(address) ? "localhost" : nodes[nodeAddresses.indexOf(address)];
-    return name === undefined ? leave(address) : answer(request, 0, name, String(port));
+    return name === undefined ? refuse(request, address, uv.UV_EAI_AGAIN) : answer(request, 0, name, String(port));
   });
   const { prototype } = binding.ChannelWrap;
-  for (const query of Object.getOwnPropertyNames(prototype).filter((name) => /^(?:query|getHostBy)/.test(name))) {
+  for (const query of queriesOf(prototype)) {
     intercept(prototype, query, (_original, /** @type {[Request, string]} */ [request, name]) => {
       const address = addressOf(name);
-      if (address === undefined) return leave(name);
+      if (address === undefined) return refuse(request, name, "ECONNREFUSED");
       return query === "queryA" ? answer(request, 0, [address], [ttlSeconds]) : answer(request, "ENODATA");
     });
   }
@@ -60,9 +62,10 @@ function answer(request, ...results) {
   return 0;
 }
 
-/** @type {(name: string) => number} The lookup gets no answer, since the bench kills this process. */
-function leave(name) {
-  requestRealNetwork(`outside the test (${name})`, { host: name });
+/** @type {(request: Request, name: string, status: number | string) => number} Takes time, so that a loop of retries does too. */
+function refuse(request, name, status) {
+  record({ refused: name.toLowerCase() });
+  inStep(new AsyncResource("Lookup"), () => request.oncomplete(status), refusalMs);
   return 0;
 }
 

@@ -6,7 +6,7 @@
 const { AsyncResource } = require("node:async_hooks");
 const { requestRealNetwork } = require("../bench.cjs");
 const { defined } = require("../defined.cjs");
-const { callerFile, nativeBinding } = require("../intercept.cjs");
+const { callerFile, intercept, nativeBinding } = require("../intercept.cjs");
 const { inStep, replaceHandles, uv } = require("./handles.cjs");
 const { adaptHttpServer, servesHttp } = require("./http-server.cjs");
 const { Ports, addressesOf, isServer, socketAddress, sourceFor } = require("./machine.cjs");
@@ -46,6 +46,8 @@ class TcpSocket {
   /** @type {(() => void) | null} Set while it listens. */
   #freePort = null;
   #isClosed = false;
+  /** Whether TLS will take the socket over once it is connected. */
+  #awaitsTls = false;
   #reader;
   #writer;
 
@@ -56,7 +58,7 @@ class TcpSocket {
     this.#writer = new StreamWriter(this.#context, () => defined(this.#id));
   }
 
-  /** Without this mark, Node's HTTP parser reads through JavaScript. TLS asserts it, just before it changes the test to real time. */
+  /** Without this mark, Node's HTTP parser reads through JavaScript. TLS asserts it. */
   get isStreamBase() {
     return /^node:.*tls/.test(callerFile());
   }
@@ -81,6 +83,12 @@ class TcpSocket {
   open() {
     requestRealNetwork("through a descriptor");
     return 0;
+  }
+
+  /** TLS works on the native socket, with its own randomness. A connection that fails never gets that far. */
+  noteTls() {
+    if (this.#remote === null) this.#awaitsTls = true;
+    else requestRealNetwork("with TLS");
   }
 
   /** @type {(address: string, port: number, flags?: number) => number} */
@@ -115,7 +123,7 @@ class TcpSocket {
   /** @type {(request: Request, address: string, port: number) => number} */
   connect(request, address, port) {
     const remote = ports.route(address, port);
-    if (remote === null) return 0;
+    if (remote === null) return uv.UV_ENETUNREACH;
     this.#isV6 = address.includes(":");
     this.#local = { address: sourceFor(remote.address), port: this.#local?.port ?? ports.nextFree() };
     this.#connecting = { request, remote, context: new AsyncResource("Connect") };
@@ -280,6 +288,7 @@ class TcpSocket {
     const { request, remote, context } = defined(this.#connecting);
     this.#connecting = null;
     if (status === 0) this.#remote = remote;
+    if (this.#awaitsTls) this.noteTls();
     inStep(context, () => {
       if (!this.#isClosed) request.oncomplete?.(status, this.#handle, request, status === 0, status === 0);
     });
@@ -308,6 +317,12 @@ function replaceTcp() {
   const others = ["constructor", "close", ...getters];
   const methods = Object.getOwnPropertyNames(TcpSocket.prototype).filter((name) => !others.includes(name));
   socketOf = replaceHandles(TCP, { create: (handle) => new TcpSocket(handle), methods, getters });
+  intercept(defined(nativeBinding("tls_wrap")), "wrap", (wrap, args) => {
+    const [handle] = args;
+    if (handle instanceof TCP) socketOf(handle).noteTls();
+    else requestRealNetwork("with TLS");
+    return wrap(...args);
+  });
 }
 
 module.exports = { replaceTcp };

@@ -83,7 +83,9 @@ class UdpSocket {
   /** @type {(address: string, port: number) => number} */
   connect(address, port) {
     this.#holdPort();
-    this.#associate(ports.route(address, port));
+    const remote = ports.route(address, port);
+    if (remote === null) return uv.UV_ENETUNREACH;
+    this.#associate(remote);
     return 0;
   }
 
@@ -122,10 +124,9 @@ class UdpSocket {
     if (bytes.length > payloadBytesMax[this.#isV6 ? "v6" : "v4"]) return uv.UV_EMSGSIZE;
     if (this.#status !== 0) return this.#takeStatus();
     const remote = typeof address === "string" ? ports.route(address, port) : this.#remote;
-    if (remote !== null) {
-      const local = { address: sourceFor(remote.address), port: defined(this.#local).port };
-      callSocket({ call: "send", id: defined(this.#id), local, remote, base64: bytes.toString("base64") });
-    }
+    if (remote === null) return uv.UV_ENETUNREACH;
+    const local = { address: sourceFor(remote.address), port: defined(this.#local).port };
+    callSocket({ call: "send", id: defined(this.#id), local, remote, base64: bytes.toString("base64") });
     return bytes.length + 1;
   }
 

@@ -69,10 +69,10 @@ export class ServiceRoutes {
     ]);
   }
 
-  /** Where a connection to any board must go. No fault affects it if its node is not known. */
-  entryOf(service: BuiltInService, node: string | null): Upstream | null {
-    const route = this.#routes.find((each) => each.node === node && each.service === service);
-    return route === undefined ? this.#upstream(service, null, new Map()) : { host, port: route.anyPort };
+  /** The way to any board that passes no forwarder. */
+  entryOf(service: BuiltInService): Upstream | null {
+    this.#used.add(service);
+    return this.#upstream(service, null, new Map());
   }
 
   isUsed(service: BuiltInService): boolean {

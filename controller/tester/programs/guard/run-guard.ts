@@ -1,0 +1,141 @@
+/** Lets the programs of one run reach only the servers that the command names, and collects what else they have tried. */
+
+import { randomUUID } from "node:crypto";
+import type { Socket } from "node:dgram";
+import { mkdtempSync, readFileSync } from "node:fs";
+import { isIP } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { GuardNote, GuardRules, NamedServer } from "../../../../device/program/protocol/guard.ts";
+import type { Place } from "../../../../device/program/protocol/sockets.ts";
+import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
+import { orElse, removePath } from "../../../base/file-system.ts";
+import type { ProgramCommand } from "../command.ts";
+import { ownAddresses } from "../local-ports.ts";
+import { addressText } from "../outside/server-address.ts";
+import { findKernelGuard, type KernelGuard, underKernelGuard } from "./kernel-guard.ts";
+import { openNameServer } from "./name-server.ts";
+
+/** Whether a program runs under the kernel's guard, whose `file` is that of `findKernelGuard`. Otherwise only the preload guards it. */
+export type Guarding = { readonly kind: "on"; readonly file: string } | { readonly kind: "on request" | "lacking" };
+
+/** What a node may reach on this machine, besides the servers that the nodes open themselves. */
+export type NodeReach = Pick<GuardRules, "ports" | "redirects">;
+
+/** What the guards of a run have recorded. */
+export type GuardFindings = {
+  /** The names and addresses outside the test that the nodes have tried. */
+  readonly refused: readonly string[];
+  /** Those that a node has tried in vain, although a real socket of a node has served them at some time. */
+  readonly served: readonly string[];
+};
+
+const nothing: NodeReach = { ports: [], redirects: {} };
+
+/** `npm start` would ask its registry for updates, and `npx` for the latest version of a package that it already has. */
+const quietNpm = {
+  npm_config_update_notifier: "false",
+  npm_config_prefer_offline: "true",
+  npm_config_fetch_retries: "0",
+};
+
+/** The kernel's guard if this system has it. */
+export async function strongestGuarding(cleanup: CleanupProcess): Promise<Guarding> {
+  const file = await findKernelGuard(cleanup);
+  return file === null ? { kind: "lacking" } : { kind: "on", file };
+}
+
+/** The guard of one run, or of a probe. */
+export class RunGuard {
+  readonly #guarding: Guarding;
+  readonly #servers: readonly NamedServer[];
+  readonly #folder = mkdtempSync(join(tmpdir(), "adrift-connections-"));
+  readonly #ownAddresses = ownAddresses();
+  readonly #run = randomUUID();
+  readonly #names = new Set<string>();
+  /** The ports of `localhost` that the simulated network has refused, by their addresses. */
+  readonly #simulated = new Map<string, number>();
+  #nameServer: Socket | null = null;
+
+  /** Call `close` afterwards. @param servers Those of `--outside`. */
+  static async open(guarding: Guarding, cleanup: CleanupProcess, servers: readonly NamedServer[] = []) {
+    const guard = new RunGuard(guarding, servers);
+    cleanup.remove(guard.#folder);
+    const needsDns = servers.some(({ hosts }) => hosts.some(isDnsName));
+    if (guarding.kind === "on" && !needsDns) guard.#nameServer = await openNameServer((name) => guard.#names.add(name));
+    return guard;
+  }
+
+  private constructor(guarding: Guarding, servers: readonly NamedServer[]) {
+    this.#guarding = guarding;
+    this.#servers = servers;
+  }
+
+  /** The command for one start of a node. A confined program has no network. */
+  commandFor(command: ProgramCommand, reach = nothing): ProgramCommand {
+    if (command.isConfined === true) return command;
+    const environment = { ...quietNpm, ...command.environment, ADRIFT_GUARD: JSON.stringify(this.#rulesFor(reach)) };
+    const kernelGuard = this.kernelGuardFor(reach);
+    return kernelGuard === null
+      ? { ...command, environment }
+      : underKernelGuard({ ...command, environment }, kernelGuard);
+  }
+
+  /** `null` unless the programs run under the kernel's guard. */
+  kernelGuardFor(reach: NodeReach): KernelGuard | null {
+    if (this.#guarding.kind !== "on") return null;
+    return { node: process.execPath, file: this.#guarding.file, rules: this.#rulesFor(reach), run: this.#run };
+  }
+
+  /** Notes a port of `localhost` that leads to no node in the simulated network. */
+  noteRefusal({ address, port }: Place): void {
+    this.#simulated.set(addressText({ host: address, port }), port);
+  }
+
+  /**
+   * Call it when the nodes are killed. If a dying process prevents the removal, the cleanup process does it in the end.
+   *
+   * @param simulatedPorts Those that the nodes have opened in the simulated network.
+   */
+  close(simulatedPorts: readonly number[] = []): GuardFindings {
+    this.#nameServer?.close();
+    const lines = orElse(() => readFileSync(this.#journal, "utf8").split("\n").slice(0, -1), []);
+    orElse(() => removePath(this.#folder), undefined);
+    const notes = lines.map((line): GuardNote => JSON.parse(line));
+    for (const [refused, port] of this.#simulated)
+      if (!simulatedPorts.includes(port)) notes.push({ refused, unlessServed: port });
+    const places = new Set<unknown>(notes.flatMap((note) => ("served" in note ? note.served : [])));
+    const refusals = notes.filter((note) => "refused" in note);
+    const addressesWhere = (isServed: boolean): string[] =>
+      refusals.filter(({ unlessServed }) => places.has(unlessServed) === isServed).map(({ refused }) => refused);
+    return {
+      refused: [...new Set([...withoutSearchDomains([...this.#names]), ...addressesWhere(false)])],
+      served: addressesWhere(true),
+    };
+  }
+
+  get #journal(): string {
+    return join(this.#folder, "journal.jsonl");
+  }
+
+  #rulesFor(reach: NodeReach): GuardRules {
+    const nameServerPort = this.#nameServer?.address().port;
+    return {
+      ...reach,
+      kernelGuard: this.#guarding.kind,
+      journal: this.#journal,
+      ownAddresses: this.#ownAddresses,
+      servers: this.#servers,
+      nameServerPort,
+    };
+  }
+}
+
+function isDnsName(host: string): boolean {
+  return isIP(host) === 0 && host !== "localhost" && !host.startsWith("/");
+}
+
+/** A resolver also tries each name with the domains of `resolv.conf` behind it. */
+function withoutSearchDomains(names: readonly string[]): readonly string[] {
+  return names.filter((name) => !names.some((shorter) => name.startsWith(`${shorter}.`)));
+}
