@@ -4,12 +4,7 @@ import { appendFileSync, readlinkSync, realpathSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, resolve } from "node:path";
 import type { GuardNote, GuardRules } from "../../../../device/program/protocol/guard.ts";
-import {
-  addressText,
-  classify,
-  launcherSocket,
-  namesHost,
-} from "../../../../device/program/virtual-time/guard/rules.cjs";
+import sharedRules from "../../../../device/program/virtual-time/guard/rules.cjs";
 import { orElse } from "../../../base/file-system.ts";
 import { processesWith } from "../process/daemons.ts";
 import { familyOf } from "../process/meter.ts";
@@ -18,6 +13,7 @@ import { internetSockets, namedSockets } from "../process/socket-table.ts";
 import { addressesOf, type InternetAddress, redirect } from "./call-addresses.ts";
 import { type HeldCall, type SocketCalls, usesUdp } from "./seccomp.ts";
 
+const { addressText, classify, launcherSocket, namesHost } = sharedRules;
 const { EACCES, ECONNREFUSED, ENETUNREACH, ENOENT } = constants.errno;
 const allowed = 0;
 const dnsPort = 53;
