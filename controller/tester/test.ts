@@ -17,6 +17,7 @@ import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
 import type { StageName } from "./plan/stage-names.ts";
 import { isNodeItself, type ProgramCommand } from "./programs/command.ts";
 import { NeedsGuard, NodeFailure, OutsideWorld } from "./programs/failures.ts";
+import { hasNamespaces } from "./programs/guard/namespace.ts";
 import { type Guarding, RunGuard, strongestGuarding } from "./programs/guard/run-guard.ts";
 import { commandInStage } from "./programs/mit/build.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
@@ -194,10 +195,17 @@ async function runInVirtualTime(
     return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused });
   if (typeof found !== "boolean") throw found;
   if (!found) return null;
+  // A stage starts thousands of processes, and gives them no network.
+  const isIsolated =
+    plan.stage !== undefined && guarding.kind === "on" && refused.length === 0 && (await hasNamespaces());
+  const program: CommandProgram = {
+    kind: "command",
+    command,
+    keepsTurns: true,
+    guarding: isIsolated ? { kind: "namespace" } : guarding,
+  };
   const resetting = { ...tools, reset: () => reset(plan, tools) };
-  return withPorts({ kind: "command", command, keepsTurns: true, guarding }, plan.settings, resetting, (known) =>
-    runHere(plan, known, null, watcher, tools),
-  );
+  return withPorts(program, plan.settings, resetting, (known) => runHere(plan, known, null, watcher, tools));
 }
 
 /** Runs a command with real sockets, on the ports of this machine. */

@@ -15,9 +15,11 @@ import { ownAddresses } from "../local-ports.ts";
 import { addressText } from "../outside/server-address.ts";
 import { findKernelGuard, type KernelGuard, underKernelGuard } from "./kernel-guard.ts";
 import { openNameServer } from "./name-server.ts";
+import { withoutNetwork } from "./namespace.ts";
 
-/** Whether a program runs under the kernel's guard, whose `file` is that of `findKernelGuard`. Otherwise only the preload guards it. */
-export type Guarding = { readonly kind: "on"; readonly file: string } | { readonly kind: "on request" | "lacking" };
+/** What guards a program besides the preload: the kernel's guard with the `file` of `findKernelGuard`, or an empty namespace. */
+export type Guarding =
+  { readonly kind: "on"; readonly file: string } | { readonly kind: "on request" | "lacking" | "namespace" };
 
 /** What a node may reach on this machine, besides the servers that the nodes open themselves. */
 export type NodeReach = Pick<GuardRules, "ports" | "redirects">;
@@ -75,10 +77,10 @@ export class RunGuard {
   commandFor(command: ProgramCommand, reach = nothing): ProgramCommand {
     if (command.isConfined === true) return command;
     const environment = { ...quietNpm, ...command.environment, ADRIFT_GUARD: JSON.stringify(this.#rulesFor(reach)) };
+    const withRules = { ...command, environment };
     const kernelGuard = this.kernelGuardFor(reach);
-    return kernelGuard === null
-      ? { ...command, environment }
-      : underKernelGuard({ ...command, environment }, kernelGuard);
+    if (kernelGuard !== null) return underKernelGuard(withRules, kernelGuard);
+    return this.#guarding.kind === "namespace" ? withoutNetwork(withRules) : withRules;
   }
 
   /** `null` unless the programs run under the kernel's guard. */
@@ -119,10 +121,11 @@ export class RunGuard {
   }
 
   #rulesFor(reach: NodeReach): GuardRules {
+    const { kind } = this.#guarding;
     const nameServerPort = this.#nameServer?.address().port;
     return {
       ...reach,
-      kernelGuard: this.#guarding.kind,
+      kernelGuard: kind === "namespace" ? "lacking" : kind,
       journal: this.#journal,
       ownAddresses: this.#ownAddresses,
       servers: this.#servers,
