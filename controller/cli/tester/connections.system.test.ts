@@ -8,13 +8,13 @@ import { createServer } from "node:net";
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
+import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { listen } from "../../base/ports.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { keysModel } from "../../runs/tester/model-runs.fixture.ts";
-import * as kernelGuard from "../../tester/programs/guard/kernel-guard.ts";
 import { isListening } from "../../tester/programs/local-ports.ts";
 
-const { folder, adrift, remove } = createTestShell();
+const { folder, remove } = createTestShell();
 const isLinux = process.platform === "linux";
 
 /** Without final reads, a run in real time needs no quiet time. */
@@ -37,7 +37,6 @@ beforeAll(async () => {
 });
 afterEach(() => {
   arrivals = 0;
-  vi.restoreAllMocks();
   vi.unstubAllEnvs();
 });
 afterAll(() => {
@@ -51,12 +50,12 @@ function write(name, text) {
 
 /** As on macOS and Windows. */
 function withoutKernelGuard() {
-  vi.spyOn(kernelGuard, "findKernelGuard").mockResolvedValue(null);
+  vi.stubEnv("NODE_OPTIONS", "--no-experimental-ffi");
 }
 
 async function run(options, command) {
   const words = `test --json --model model.mjs --node-count 1 --time-limit 0.5 ${options}`.trim().split(" ");
-  const { status, out, err } = await adrift([...words, "--", ...command.split(" ")]);
+  const { status, out, err } = await startAdrift([...words, "--", ...command.split(" ")], { cwd: folder }).ended;
   const result = JSON.parse(out || "{}");
   const text = [...(result.promises ?? []).map(({ reason }) => reason), ...(result.caveats ?? [])].join(" ");
   return { ...result, status, text: text + out + err };

@@ -3,6 +3,7 @@
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
 import { mkdtempSync, writeFileSync } from "node:fs";
+import { builtinModules } from "node:module";
 import { devNull, tmpdir } from "node:os";
 import { join } from "node:path";
 import type { GuardRules } from "../../../../device/program/protocol/guard.ts";
@@ -49,7 +50,7 @@ export function underKernelGuard(command: ProgramCommand, { node, file, rules, r
 }
 
 async function prepare(cleanup: CleanupProcess): Promise<string | null> {
-  if (process.platform !== "linux") return null;
+  if (process.platform !== "linux" || !builtinModules.includes("node:ffi")) return null;
   const folder = mkdtempSync(join(tmpdir(), "adrift-guard-"));
   cleanup.remove(folder);
   const file = join(folder, "network-guard.cjs");
