@@ -103,7 +103,10 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.context().grantPermissions(["clipboard-read", "clipboard-write"]);
     await button(page, "Copy link").click();
     await button(page, "Copied").waitFor();
-    const other = await open(await page.evaluate("navigator.clipboard.readText()"));
+    const link = new URL(await page.evaluate<string>("navigator.clipboard.readText()"));
+    // The link omits the token, since its receiver has another.
+    expect(link.pathname).toBe("/");
+    const other = await open(link.hash);
     await button(page, "Copy link").waitFor();
     await button(other, "Plug in cable pi-1").waitFor();
     expect(await other.locator("main").ariaSnapshot()).toBe(await page.locator("main").ariaSnapshot());

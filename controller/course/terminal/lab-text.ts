@@ -102,7 +102,7 @@ export function stepCodeText({ title, text, code }: Instruction, { paint, column
 /** How to attach a debugger to a run that stops at `places`, such as `tell.ts:12`. */
 export function debuggerText(address: string, places: readonly string[], { columns }: Page): string {
   const stops = places.length > 0 ? `at ${listed(places)}` : "where your functions begin";
-  const inChrome = address.replace("ws://", "devtools://devtools/bundled/js_app.html?v8only=true&ws=");
+  const inChrome = address.replace("ws://", "devtools://devtools/bundled/js_app.html?v8only=true&panel=sources&ws=");
   // Addresses are not wrapped, so that they can be copied.
   return (
     paragraphs(`The failing run waits for a debugger, and stops ${stops}.`, columns) +
