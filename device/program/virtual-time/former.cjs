@@ -352,3 +352,6 @@ function endTurn(spent, quietRounds = 0) {
     else endTurn(spent, isQuiet ? quietRounds + 1 : 0);
   });
 }
+
+// This changes nothing that a run can show.
+require("./disk/real-time.cjs").watchFilesOnly(false);
