@@ -24,11 +24,12 @@ const sizes = { request: [100, Number(values.requests)], start: [2, 12] } as con
 const tickMs = 10;
 
 const files = {
-  // The server logs its work, because a test executes more runs than it reports.
+  // The server logs its work, because a test executes more runs than it reports. The log is opened before Adrift's preload,
+  // which would give the server a copy.
+  "open-log.cjs": `if (process.argv[1]?.endsWith("server.mjs")) globalThis.log = require("node:fs").openSync(process.env.WORK_LOG, "a");`,
   "server.mjs": `
     import fs from "node:fs";
     import express from "express";
-    const log = fs.openSync(process.env.WORK_LOG, "a");
     const values = new Map();
     const app = express().use(express.json());
     app.put("/keys/:key", ({ params, body }, response) => {
@@ -135,7 +136,12 @@ async function withServer(work: (port: string) => Promise<void>): Promise<void> 
 }
 
 function start(...args: string[]) {
-  const env = { PATH: process.env["PATH"], PORT: "0", WORK_LOG: log };
+  const env = {
+    PATH: process.env["PATH"],
+    PORT: "0",
+    WORK_LOG: log,
+    NODE_OPTIONS: `--require ${join(folder, "open-log.cjs")}`,
+  };
   return spawn(process.execPath, args, { cwd: folder, env, stdio: "pipe" });
 }
 
