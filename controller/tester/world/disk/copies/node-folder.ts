@@ -35,7 +35,7 @@ export class NodeFolder {
     const variables = Object.entries(command.environment).map(([name, value]) => [name, value && inCopy(value)]);
     const own = { ADRIFT_DATA: data, PWD: folder, TMPDIR: temporary, TMP: temporary, TEMP: temporary };
     // Otherwise npm would write to the home folder at each start, and the run would need an overlay.
-    const ofNpm = { npm_config_logs_dir: temporary, npm_config_update_notifier: "false" };
+    const ofNpm = { npm_config_logs_dir: temporary };
     return {
       ...command,
       file: inCopy(command.file),
