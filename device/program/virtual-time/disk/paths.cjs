@@ -108,8 +108,12 @@ function watchPaths(binding) {
     for (const owner of [fs, fs.promises]) intercept(owner, name, (call, args) => call(...withSeenPaths(args, [path])));
   }
   // These two have kept the classes of their jobs since Node started. `appendFile` calls the second.
-  intercept(fs, "readFile", (call, args) => call(...withSeenPaths(args, [[...ofOpen(flagsIn(args[1], "r")), "read"]])));
-  intercept(fs, "writeFile", (call, args) => call(...withSeenPaths(args, [ofOpen(flagsIn(args[2], "w"))])));
+  intercept(fs, "readFile", (call, /** @type {unknown[]} */ args) =>
+    call(...withSeenPaths(args, [[...ofOpen(flagsIn(args[1], "r")), "read"]])),
+  );
+  intercept(fs, "writeFile", (call, /** @type {unknown[]} */ args) =>
+    call(...withSeenPaths(args, [ofOpen(flagsIn(args[2], "w"))])),
+  );
   intercept(fs, "cpSync", copyEachEntry);
   watchDescriptors(binding);
   watchNativePaths(binding);
