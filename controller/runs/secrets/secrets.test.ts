@@ -107,7 +107,7 @@ test("a request with a secret as its path is still an HTTP request", () => {
   expect(restorerIn({ TOKEN: "Fake1Token" }).require(hidden)).toEqual({ request });
 });
 
-test("any data comes back as it was, so different values stay different", () => {
+test("any data comes back as it was, so different values stay different", async () => {
   const environment = { A_KEY: "Fake1Token", B_KEY: "Fake1Token22", C_KEY: "word", URL: "x://me:Fake%403@h/d" };
   const [secrets, restorer] = [secretsIn(environment), restorerIn(environment)];
   const parts = [
@@ -122,7 +122,7 @@ test("any data comes back as it was, so different values stay different", () => 
     "[secret:A_KEY]",
   ];
   const text = fc.array(fc.constantFrom(...parts)).map((some) => some.join(""));
-  return fc.assert(
+  await fc.assert(
     fc.property(fc.dictionary(text, text, { noNullPrototype: true }), (value) => {
       const hidden = secrets.hideIn({ body: { value } });
       expect(JSON.stringify(hidden)).not.toMatch(/Fake1Token|Fake%403/);

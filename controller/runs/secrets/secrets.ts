@@ -53,12 +53,8 @@ export class Secrets {
 
   /** A run's data without its secrets. Numbers stay, and so do the names of Adrift's own fields. */
   hideIn<Value>(value: Value): Value {
-    return mapStrings(value, (text, kind) =>
-      this.hide(
-        kind === "foreign" && text.includes(opening) ? text.replaceAll(opening, placeholderOf("")) : text,
-        kind,
-      ),
-    );
+    const escaped = (text: string) => (text.includes(opening) ? text.replaceAll(opening, placeholderOf("")) : text);
+    return mapStrings(value, (text, kind) => this.hide(kind === "foreign" ? escaped(text) : text, kind));
   }
 
   /** A file that a program has written. In a binary one, such as a database, asterisks keep all offsets as they are. */

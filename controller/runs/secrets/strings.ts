@@ -30,20 +30,21 @@ export function mapStrings<Value>(value: Value, change: (text: string, kind: Tex
   }
 
   function mapItems(items: readonly unknown[], place: Place): readonly unknown[] {
+    if (items.every((item) => typeof item === "number")) return items;
     const mapped = items.map((item) => map(item, place));
     return mapped.every((item, at) => Object.is(item, items[at])) ? items : mapped;
   }
 
   function mapFields(fields: object, place: Place): object {
     let entries: [string, unknown][] | undefined;
-    for (const [at, name] of Object.keys(fields).entries()) {
+    Object.keys(fields).forEach((name, at) => {
       const before: unknown = Reflect.get(fields, name);
       const newName = place === "own" ? name : change(name, place === "message" ? "syntax" : "foreign");
       const after = map(before, placeOf(name, place));
-      if (newName === name && Object.is(after, before)) continue;
+      if (newName === name && Object.is(after, before)) return;
       entries ??= Object.entries(fields);
       entries[at] = [newName, after];
-    }
+    });
     if (entries === undefined) return fields;
     const copy = Object.fromEntries(entries);
     // An HTTP request is recognized by a type that follows from its path.

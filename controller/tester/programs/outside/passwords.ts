@@ -1,12 +1,14 @@
 /** Finds the passwords in addresses and commands. Each pattern has the password in a group of that name. */
 
-/** As in a URL parser, the last `@` before the path ends the password. Digits before a path are a port. */
-const inUrl = /:\/\/[^\s:@/"<>[\]]*:(?!\d+[/?#,;')])(?<password>[^\s@"<>]+(?:@[^\s@/"<>]*)*)@/dg;
-const inCutUrl = /:\/\/[^\s:@/"<>[\]]*:(?!\d+[/?#,;')…])(?<password>[^\s@"<>…]+)…/dg;
+/** Digits before a path are a port. A password ends before the next URL, which keeps the search linear. */
+const afterUser = String.raw`://[^\s:@/"<>[\]]*:(?!\d+[/?#,;')\]\\…])(?<password>(?:(?!://)[^\s@"<>…]){1,4096}`;
+/** As in a URL parser, the last `@` before the path ends the password. */
+const inUrl = new RegExp(String.raw`${afterUser}(?:@[^\s@/"<>]*)*)@`, "dg");
+const inCutUrl = new RegExp(`${afterUser})…`, "dg");
 /** As in `https://TOKEN@github.com`. */
 const asUser = /:\/\/(?<password>[\w-]{20,})@/dg;
 /** Go's driver for MySQL has no scheme. */
-const beforeTcp = /(?<=(?:^|[\s"'=])\w+):(?<password>[^\s"]+)@(?:tcp|unix)\(/dg;
+const beforeTcp = /(?<=(?:^|[\s"'=])\w+):(?<password>[^\s"]{1,256})@(?:tcp|unix)\(/dg;
 
 /** A value with or without quotes. */
 const value = String.raw`["']?(?<password>(?<=')[^'\n]+(?=')|(?<=")[^"\n]+(?=")|[^\s&;'"<>]+)`;
@@ -18,6 +20,8 @@ const setting = String.raw`\b(?:password|pwd) ?= ?`;
 const inConnectionString = pattern(`${setting}(?:(?<=${connection}.{0,200})|(?=.{0,200}${connection}))`, "i");
 
 const inAnyText = [inUrl, inCutUrl, asUser, beforeTcp, inConnectionString];
+/** Spares most texts the other patterns. */
+const mayHavePassword = /:\/\/|@(?:tcp|unix)\(|(?:password|pwd) ?=/i;
 const secretName = String.raw`(?:pass(?:word|wd|phrase)?|(?<=\w)pwd|secret|token|api[_-]?key|cli_auth)`;
 const inCommands = [
   ...inAnyText,
@@ -33,7 +37,7 @@ const standIn = /^\$(?:[A-Z_][A-Z\d_]*$|[{(])|^\*+$/;
 
 /** Replaces the passwords of URLs and connection strings. */
 export function replacePasswords(text: string, replace: (password: string) => string): string {
-  return /:\/\/|@(?:tcp|unix)\(|(?:password|pwd) ?=/i.test(text) ? replaceAll(text, inAnyText, replace) : text;
+  return mayHavePassword.test(text) ? replaceAll(text, inAnyText, replace) : text;
 }
 
 /** Also replaces those that only a command shows to be passwords, as in `PGPASSWORD=x psql` and `--password x`. */
