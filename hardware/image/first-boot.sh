@@ -80,6 +80,7 @@ first_boot() {
   check_files '.*'
   . "$card/storage.sh"
   check_system
+  check_former_data
   set_clock
   keep_clock
   prepare_node
@@ -157,6 +158,15 @@ go_on_with_newest() {
   install -m 644 "$card/first-boot.sh" "$0.new"
   mv "$0.new" "$0"
   exit $status_replaced
+}
+
+# A new cluster replaces the data of the former one only after a copy, which must leave most of the free space to it.
+check_former_data() {
+  if [ ! -f "$card/founds" ] || [ ! -d "$root/var/lib/adrift" ]; then return; fi
+  if [ -e "$backups/$(cat "$card/card")/var/lib/adrift" ]; then return; fi
+  if [ $((4 * $(du -sk "$root/var/lib/adrift/" | cut -f1))) -ge "$(run df -k --output=avail "$backups" | tail -n 1)" ]; then
+    fail "This card would bootstrap a new cluster, but has no room for a copy of the former one's data. To keep that cluster, write the card again with --join. To give it up, stop the service adrift, and delete the files in /var/lib/adrift."
+  fi
 }
 
 # Keeps files and folders as they were before this card's first attempt, where only root can read them.
@@ -377,11 +387,9 @@ set_up_ssh() {
 # Creates the log of a founding member, in which it is a voter. All existing data belong to an earlier cluster.
 create_log() {
   if [ ! -f "$card/founds" ]; then return; fi
-  # Only the latest cluster's data is kept, and only if that leaves most of the free space to the new one.
+  # Only the latest cluster's data is kept.
   find "$backups" -mindepth 2 -maxdepth 2 -name var ! -path "*/$(cat "$card/card")/*" -exec rm -rf {} +
-  if [ $((4 * $(du -sk "$root/var/lib/adrift/" | cut -f1))) -lt "$(df -k --output=avail "$backups" | tail -n 1)" ]; then
-    keep_copies /var/lib/adrift
-  fi
+  keep_copies /var/lib/adrift
   find "$root/var/lib/adrift/" -mindepth 1 -delete
   rm -rf "$root/var/lib/adrift-nodes"
   provision "$root/etc/adrift/board.yaml"

@@ -82,7 +82,8 @@ function changesOf({ board, bootstraps, system }: PlannedCard, hasImage: boolean
   if (system === null) return ["The card cannot be read, so its system is not checked. Run the command with sudo."];
   const { texts, notices } = changeSystem(system, board, "");
   const changed = settingFiles.filter((name) => name in texts && name in system.files);
-  const data = "The data of an earlier cluster is removed. If there is room, /var/backups/adrift keeps a copy.";
+  const data =
+    "The data of an earlier cluster moves to /var/backups/adrift. Without room for that, nothing is installed.";
   return [
     `Changes ${changed.join(", ")}; keeps copies in ${copiesFolder}/.`,
     ...notices,

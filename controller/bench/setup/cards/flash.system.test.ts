@@ -202,7 +202,8 @@ describe.skipIf(isMissing)("the first boot", () => {
     sh(`mcopy -s -n -i card.fat ::/adrift ${join(root, "boot", "firmware")}`);
     const acts = join(root, "acts");
     const note = join(root, "note");
-    const answer = `case "$*" in "command -v node") echo ${process.execPath};; *--provision*) mkdir -p ${root}/var/lib/adrift/log;; esac`;
+    writeFileSync(join(root, "free"), "1000000\n");
+    const answer = `case "$*" in df*) cat ${root}/free;; "command -v node") echo ${process.execPath};; *--provision*) mkdir -p ${root}/var/lib/adrift/log;; esac`;
     writeFileSync(note, `#!/bin/sh\necho "$*" >>${acts}\n${answer}\n`);
     chmodSync(note, 0o755);
     return {
@@ -284,6 +285,15 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(boot().status).toBe(1);
     expect(existsSync(join(root, "etc", "adrift"))).toBe(false);
     expect(readFileSync(join(root, "boot", "firmware", "adrift-failed.txt"), "utf8")).toContain(cause);
+  });
+
+  it("given a former cluster's data and no room for a copy, then it installs nothing, and the data stays", () => {
+    const { root, boot } = makeSystem();
+    sh(`cd ${root}; mkdir -p var/lib/adrift/log; echo grades >var/lib/adrift/log/1; echo 8 >free`);
+    expect(boot().status).toBe(1);
+    expect(sh(`cat ${root}/boot/firmware/adrift-failed.txt`)).toContain("no room for a copy");
+    expect(sh(`cat ${root}/var/lib/adrift/log/1`)).toBe("grades\n");
+    expect(existsSync(join(root, "etc", "adrift"))).toBe(false);
   });
 
   it("given a used card and a power cut, then the owner's keys stay, ours are replaced, and the first copies are kept", () => {
