@@ -169,3 +169,12 @@ test("the variables of all files of a project count, even those that another sou
   expect(new Restorer(project).require(hidden)).toEqual({ line });
   expect(restorerIn({ A: "other" }).require({ line: "[secret:A:.env.local]" })).toEqual({ line: "other" });
 });
+
+test("a value that a model has loaded with dotenv comes back without the model", () => {
+  const folders = [temporaryFolder()];
+  const value = String.raw`Fake \"1\" value`;
+  writeFileSync(join(...folders, ".env"), `KEY="${value}"`);
+  const hidden = new Secrets({ folders, environment: { KEY: value } }).hideIn({ value });
+  expect(hidden.value).toBe("[secret:KEY:.env]");
+  expect(new Restorer({ folders, environment: {} }).require(hidden)).toEqual({ value });
+});

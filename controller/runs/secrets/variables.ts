@@ -30,8 +30,11 @@ const search = { depthMax: 3, foldersMax: 300 } as const;
 export function variablesOf(project: Project): readonly Variable[] {
   const { folders, environment = process.env } = project;
   const ofFiles = envFilesOf(project).map((path) => ({ path, entries: orElse(() => readEnvFile(path), []) }));
+  // A model may have loaded a file into the environment, which a replay does not. The ids must be the same in both.
+  const inFiles = new Set(ofFiles.flatMap(({ entries }) => entries.map((entry) => entry.join("="))));
+  const own = Object.entries(environment).filter((entry) => !inFiles.has(entry.join("=")));
   const byId = new Map<string, Variable>();
-  for (const { path, entries } of [{ path: "", entries: Object.entries(environment) }, ...ofFiles]) {
+  for (const { path, entries } of [{ path: "", entries: own }, ...ofFiles]) {
     const file = path && relative(folders[0] ?? "", path).replaceAll(/[^\w.-]/g, "/");
     for (const [name, value = ""] of entries) {
       if (value === "" || !/^[\w.-]+$/.test(name)) continue;
@@ -43,13 +46,14 @@ export function variablesOf(project: Project): readonly Variable[] {
   return [...byId.values()];
 }
 
-/** Node ends a value at `#`, and ignores `NAME: value`. Docker, shells and dotenv do not, so their readings follow. */
+/** Node ends a value at `#` and at `\"`, and ignores `NAME: value`. Docker or dotenv do not, so their readings follow. */
 function readEnvFile(path: string): readonly (readonly [string, string | undefined])[] {
   // 1Password offers `.env` as a pipe, which would block.
   if (!statSync(path).isFile()) return [];
   const text = readTextFile(path).replaceAll(/\r\n?/g, "\n");
-  const lines = text.matchAll(/^[ \t]*(?:export )?(\w+)(?:=|: )([^\s"'`]\S*)[ \t]*$/gm);
-  return [...Object.entries(parseEnv(text)), ...Array.from(lines, ([, name = "", value]) => [name, value] as const)];
+  const lines = text.matchAll(/^[ \t]*(?:export )?(\w+)(?:=|: )(?:([^\s"'`]\S*)|"(.*\\".*)")[ \t]*$/gm);
+  const others = Array.from(lines, ([, name = "", plain, quoted]) => [name, plain ?? quoted] as const);
+  return [...Object.entries(parseEnv(text)), ...others];
 }
 
 function envFilesOf({ folders, commands = [], environment = process.env }: Project): readonly string[] {
