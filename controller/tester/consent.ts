@@ -29,7 +29,7 @@ export async function unguardedRisks(
   cleanup: CleanupProcess,
 ): Promise<readonly string[]> {
   if ((await findKernelGuard(cleanup)) !== null) return [];
-  const problem = "On this system, Adrift cannot keep this program from connecting to any server.";
+  const problem = "On this system, Adrift cannot keep this program from your servers and files.";
   if (workload.isUserDefined === true)
     return [`${problem} If it finds a database, as in its .env file, the test's requests will change the data there.`];
   for (const service of backing?.builtIn ?? []) {

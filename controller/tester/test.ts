@@ -187,10 +187,11 @@ async function runInVirtualTime(
   const isServer = plan.settings.workload.http !== undefined;
   const command = { ...given, ...(isServer && { isServer, hasWallClock: true as const }) };
   await reset(plan, tools);
-  const connections = await RunGuard.open(guarding, tools.cleanup);
+  const guards = await RunGuard.open(guarding, tools.cleanup);
   const probe = isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns;
-  const found = await probe(command, plan.settings, { ...tools, connections }).catch((error: unknown) => error);
-  const { refused } = connections.close();
+  const found = await probe(command, plan.settings, { ...tools, guards }).catch((error: unknown) => error);
+  const { refused, stop } = guards.close();
+  if (stop !== undefined) return withoutRecords(plan.demands, plan.firstSeed, stop);
   if (found instanceof NodeFailure)
     return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused });
   if (typeof found !== "boolean") throw found;

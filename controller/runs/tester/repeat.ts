@@ -118,7 +118,7 @@ export async function repeatNode(
   const cleanup = new CleanupProcess();
   const logFolder = mkdtempSync(join(tmpdir(), "adrift-test-run-"));
   cleanup.remove(logFolder);
-  const connections = await RunGuard.open(await strongestGuarding(cleanup), cleanup);
+  const guards = await RunGuard.open(await strongestGuarding(cleanup), cleanup);
   try {
     const recorded = {
       node,
@@ -131,12 +131,12 @@ export async function repeatNode(
       storedFormat: record.format,
     };
     const onErrorLine = (_node: string, line: string) => shell.err.write(`${secrets.hide(line, "foreign")}\n`);
-    const tools = { cleanup, connections, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
+    const tools = { cleanup, guards, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const withData = new DataDirectories(cleanup).commandFor(node, command);
     const { same, difference } = await withoutSecrets(shell, secrets, () => replayNode(recorded, withData, tools));
     return { same, difference: secrets.hideIn(difference) };
   } finally {
-    connections.close();
+    guards.close();
     await cleanup.release();
   }
 }

@@ -38,7 +38,7 @@ export type NodeReplay = {
 export async function replayNode(
   recorded: RecordedNode,
   command: ProgramCommand,
-  { connections, ...tools }: Omit<HostTools, "nextMessageId"> & { readonly connections: RunGuard },
+  { guards, ...tools }: Omit<HostTools, "nextMessageId"> & { readonly guards: RunGuard },
 ): Promise<NodeReplay> {
   const { node, ids, seed, events, keepsTurns } = recorded;
   const flights = flightsBeforeFault(events, node);
@@ -52,7 +52,7 @@ export async function replayNode(
   let failure: Error | null = null;
   const host = new ProcessHost(
     { id: node, ids, saved: null, seed: `${seed}/${node}/1`, atMs: 0 },
-    connections.commandFor(keepsTurns ? inVirtualTime(command, recorded) : inRealTime(command)),
+    guards.commandFor(keepsTurns ? inVirtualTime(command, recorded) : inRealTime(command)),
     keepsTurns,
     { ...tools, nextMessageId: messageIds(node, ids), isPatient: true },
     {

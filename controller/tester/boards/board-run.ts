@@ -60,17 +60,19 @@ export async function runOnBoards(settings: RunSettings, boards: Boards, tools: 
   // The nodes of other benches have networks of their own.
   const guarding: Guarding = kind === "local" ? await strongestGuarding(tools.cleanup) : { kind: "lacking" };
   const backing = await BoardBacking.start(settings, kind, anyNetwork, guarding);
-  const connections = await RunGuard.open(guarding, tools.cleanup);
+  const guards = await RunGuard.open(guarding, tools.cleanup);
   const ports = anyNetwork?.kind === "loopback" ? anyNetwork.nodes.map(({ port }) => port) : [];
-  const guardOf = (node: string) => connections.kernelGuardFor(backing?.reachOf(node) ?? { ports, redirects: {} });
+  const guardOf = (node: string) => guards.kernelGuardFor(backing?.reachOf(node) ?? { ports, redirects: {} });
   const zeroUs = realTime.nowUs();
   const execute = async () => new BoardRun(settings, boards, tools, { networkOf, guardOf, backing }).run();
-  let refused: readonly string[] = [];
-  const recorded = await execute().finally(() => {
-    ({ refused } = connections.close());
-    return backing?.close();
-  });
-  const result = { ...(backing?.complete(recorded) ?? recorded), refused };
+  const recorded = await execute()
+    .finally(() => backing?.close())
+    .catch((error: unknown) => {
+      guards.close();
+      throw error;
+    });
+  const { refused, stop } = guards.close();
+  const result = { ...(backing?.complete(recorded) ?? recorded), refused, ...stop };
   if (kind !== "rack") return result;
   const underVoltages = await underVoltagesSince(zeroUs, boards.bench);
   return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };

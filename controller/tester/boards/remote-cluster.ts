@@ -84,9 +84,10 @@ export class RemoteCluster {
   async launch(): Promise<void> {
     const { until } = this.#parts;
     const launches = await Promise.allSettled(this.nodes.map((node) => node.launch()));
+    const isGuarded = this.names.every((name) => this.#parts.guardOf(name) !== null);
     for (const launch of launches) {
       if (launch.status === "rejected") throw launch.reason;
-      if (launch.value !== null) this.#parts.warn(unconfinedWarning(launch.value));
+      if (launch.value !== null && !isGuarded) this.#parts.warn(unconfinedWarning(launch.value));
     }
     if (!(await until(() => this.disconnected.length === 0, patient(connectUsMax)))) {
       throw new BenchFailure(
@@ -133,5 +134,5 @@ export class RemoteCluster {
 }
 
 function unconfinedWarning(why: string): string {
-  return `Your program is not confined (${why}). It runs as your user, and can reach your files and the boards' data.`;
+  return `Your program is not confined (${why}). It runs as your user, and can reach your files, the network, and the boards' data.`;
 }

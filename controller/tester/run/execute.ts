@@ -62,7 +62,7 @@ export type RunTools = {
 };
 
 /** Those of a start before the runs. */
-export type ProbeTools = RunTools & { readonly connections: RunGuard };
+export type ProbeTools = RunTools & { readonly guards: RunGuard };
 
 /** Executes one run. */
 export type ExecuteRun = (settings: RunSettings, tools: RunTools) => Promise<RecordedRun>;
@@ -89,7 +89,7 @@ export async function executeRun(
     lacksWallClock: !program.command.hasWallClock,
   };
   const record = (guard: Guard | null, sockets: Sockets | null = null) => {
-    const { network, connections } = sockets ?? {};
+    const { network, guards } = sockets ?? {};
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
       tools.onErrorLine?.(node, line);
@@ -102,7 +102,7 @@ export async function executeRun(
         ...readers,
         startServices,
         ...ofCommand,
-        onForeignPort: (place) => connections?.noteRefusal(place),
+        onForeignPort: (place) => guards?.noteRefusal(place),
       },
       startHostOf(program, settings, { data, ledgers, ...sockets }, { ...tools, onErrorLine }),
       { ...tools.watcher, isInterrupted: () => network?.hasStray === true || tools.watcher.isInterrupted() },
@@ -115,20 +115,20 @@ export async function executeRun(
   };
   if (program.kind === "module") return { ...(await withGuard(record)), logLines: log.lines };
   const network = await RealNetwork.open(settings, program);
-  const connections = await RunGuard.open(program.guarding ?? { kind: "lacking" }, tools.cleanup, program.servers);
-  const result = await record(null, { network, connections })
+  const guards = await RunGuard.open(program.guarding ?? { kind: "lacking" }, tools.cleanup, program.servers);
+  const result = await record(null, { network, guards })
     .finally(() => network.close())
     .finally(() => ledgers.remove())
     .then((recorded) => network.complete(recorded))
     .catch((error: unknown) => {
       data.finish("unknown");
-      connections.close();
+      guards.close();
       throw error;
     });
   const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
   const ofRun = (result.bypasses ?? []).map((bypass) => data.withOriginalPath(bypass));
   const { written, bypasses, sharing, outsideChanges, fileDoubt } = data.finish(program.keepsTurns ? state : "unknown");
-  const { refused, served } = connections.close(result.openedPorts?.map(({ port }) => port));
+  const { refused, served, stop } = guards.close(result.openedPorts?.map(({ port }) => port));
   if (hasServers(settings) && served.length > 0)
     throw new OutsideWorld(`the program starts a server of its own, at ${served[0]}`, true);
   const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
@@ -142,6 +142,7 @@ export async function executeRun(
     logLines: log.lines,
     bypasses: [...ofRun, ...bypasses],
     ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
+    ...stop,
   };
 }
 
@@ -174,7 +175,7 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
 }
 
 /** What watches and guards the real sockets of processes. */
-type Sockets = { readonly network: RealNetwork; readonly connections: RunGuard };
+type Sockets = { readonly network: RealNetwork; readonly guards: RunGuard };
 
 /** What the processes of one run share. */
 type HostParts = Partial<Sockets> & { readonly data: DataDirectories; readonly ledgers: TimestampLedgers };
@@ -182,7 +183,7 @@ type HostParts = Partial<Sockets> & { readonly data: DataDirectories; readonly l
 function startHostOf(
   program: NodeProgram,
   settings: RunSettings,
-  { data, ledgers, network, connections }: HostParts,
+  { data, ledgers, network, guards }: HostParts,
   { cleanup, logFolder, onErrorLine, transcript, awaitsLog = transcript !== undefined }: RunTools,
 ): StartHost {
   if (program.kind === "module") return startInProcess(program.program);
@@ -217,7 +218,7 @@ function startHostOf(
     const own = ledgers.commandFor(start.id, data.commandFor(start.id, commandOf(start.id)));
     const host = new ProcessHost(
       { ...start, saved: savedByNode.get(start.id) ?? start.saved },
-      connections?.commandFor(own, network?.reachOf(start.id)) ?? own,
+      guards?.commandFor(own, network?.reachOf(start.id)) ?? own,
       keepsTurns,
       { ...tools, onKill, hasForwarders: settings.isRealTime, initFields },
       { ...listener, onReady },

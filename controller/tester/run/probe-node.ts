@@ -52,7 +52,7 @@ export async function findWhetherItKeepsTurns(
 async function probe(
   command: ProgramCommand,
   settings: ProbeSettings,
-  { cleanup, logFolder, connections }: ProbeTools,
+  { cleanup, logFolder, guards }: ProbeTools,
   { offersTurns, allowance }: { readonly offersTurns: boolean; readonly allowance: Allowance },
 ): Promise<boolean | Failed> {
   const nodes = settings.bench.boards.map(({ name }) => name);
@@ -105,7 +105,7 @@ async function probe(
         if (notice.type === "turn") onTurn(notice.wake);
         else if (dest === initiator && !hasTurns && !hasAccepted) resolve(false);
       };
-      started.process = new Supervisor(node, connections.commandFor(probed), log, cleanup, { onLine, onFailure });
+      started.process = new Supervisor(node, guards.commandFor(probed), log, cleanup, { onLine, onFailure });
       started.process.setLimit(allowance, (overrun) =>
         hasAccepted ? lateTurn(start, overrun) : lateStart(node, overrun),
       );

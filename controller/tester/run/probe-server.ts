@@ -23,7 +23,7 @@ const pollEveryMs = 50;
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
   settings: Pick<RunSettings, "bench" | "workload" | "storedFormat" | "backing">,
-  { cleanup, logFolder, connections }: ProbeTools,
+  { cleanup, logFolder, guards }: ProbeTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));
   const [node = ""] = clientNodesOf(settings);
@@ -47,7 +47,7 @@ export async function findWhetherServerKeepsTurns(
         if (obstacle === null) resolve(true);
         else onFailure(obstacle);
       };
-      const server = new Supervisor(node, connections.commandFor(probed), log, cleanup, { onLine, onFailure });
+      const server = new Supervisor(node, guards.commandFor(probed), log, cleanup, { onLine, onFailure });
       const polls = setInterval(async () => (await isListening(port)) && resolve(false), pollEveryMs);
       server.setLimit(forStart, (overrun) => lateServer(node, overrun));
       stop = () => {

@@ -1,4 +1,4 @@
-/** What the guards of a program's connections get from the bench, and what they record. Both sides import only types from here. */
+/** What the guards of a program's connections and writes get from the bench, and what they record. Both sides import only types from here. */
 
 /** A server that the command names. `hosts` has its name and its addresses, or the path of its Unix socket. */
 export type NamedServer = { readonly hosts: readonly string[]; readonly port: number };
@@ -18,6 +18,16 @@ export type GuardRules = {
   readonly servers: readonly NamedServer[];
   /** The port on 127.0.0.1 that gets all DNS queries. Missing if the program needs the system's name servers. */
   readonly nameServerPort?: number | undefined;
+  /** Only for the kernel's guard. Missing if the program cannot see the user's files. */
+  readonly files?: FileRules | undefined;
+};
+
+/** Where a program may write. No path has a link in it. */
+export type FileRules = {
+  readonly ownFolders: readonly string[];
+  /** Their entries belong to the test if they were created at `sinceMs` or later. */
+  readonly temporaryFolders: readonly string[];
+  readonly sinceMs: number;
 };
 
 /** A port of this machine, or the path of a Unix socket. */
@@ -26,4 +36,7 @@ export type LocalPlace = number | string;
 /** A line of the journal. */
 export type GuardNote =
   /** A connection or a lookup has failed. It was no attempt to leave the test if a node serves `unlessServed`, before or later. */
-  { readonly refused: string; readonly unlessServed?: LocalPlace | undefined } | { readonly served: LocalPlace };
+  | { readonly refused: string; readonly unlessServed?: LocalPlace | undefined }
+  | { readonly served: LocalPlace }
+  /** A node was stopped before it could change this file of the user. */
+  | { readonly changed: string };

@@ -167,7 +167,9 @@ export class Workspace {
   /** `null` if the program has a network namespace of its own. */
   get #guard(): KernelGuard | null {
     const { guard, network } = this.#setup;
-    return this.unconfined !== null || network?.kind === "loopback" ? guard : null;
+    if (guard?.rules.files === undefined || (this.unconfined === null && network?.kind !== "loopback")) return null;
+    const files = this.unconfined === null ? undefined : { ...guard.rules.files, ownFolders: [this.#home] };
+    return { ...guard, rules: { ...guard.rules, files } };
   }
 
   #command(): ProgramCommand {

@@ -1,4 +1,4 @@
-/** The kernel's guard keeps the connections of any program within the test. Only Linux has it. */
+/** The kernel's guard keeps the connections and the writes of any program within the test. Only Linux has it. */
 
 import { execFile } from "node:child_process";
 import { randomUUID } from "node:crypto";
@@ -37,13 +37,16 @@ export function findKernelGuard(cleanup: CleanupProcess): Promise<string | null>
 
 /** The command as a child of the guard. */
 export function underKernelGuard(command: ProgramCommand, { node, file, rules, run }: KernelGuard): ProgramCommand {
-  // The options are for the program, and may name a preload.
-  const { NODE_OPTIONS: ADRIFT_NODE_OPTIONS, ...others } = command.environment;
+  // Node's own variables are for the program. They may name a preload, or make the guard write a file.
+  const variables = Object.entries(command.environment);
+  const isOfNode = ([name]: [string, unknown]): boolean => name.startsWith("NODE_");
+  const others = Object.fromEntries(variables.filter((variable) => !isOfNode(variable)));
+  const ADRIFT_NODE_VARIABLES = JSON.stringify(Object.fromEntries(variables.filter(isOfNode)));
   return {
     ...command,
     file: node,
     args: ["--no-warnings", file, command.file, ...command.args],
-    environment: { ...others, ADRIFT_NODE_OPTIONS, ADRIFT_GUARD: JSON.stringify(rules), ADRIFT_RUN: run },
+    environment: { ...others, ADRIFT_NODE_VARIABLES, ADRIFT_GUARD: JSON.stringify(rules), ADRIFT_RUN: run },
     wrappers: (command.wrappers ?? 0) + 1,
     isUnderGuard: true,
   };
@@ -53,7 +56,7 @@ async function prepare(cleanup: CleanupProcess): Promise<string | null> {
   if (process.platform !== "linux" || !builtinModules.includes("node:ffi")) return null;
   const folder = mkdtempSync(join(tmpdir(), "adrift-guard-"));
   cleanup.remove(folder);
-  const file = join(folder, "network-guard.cjs");
+  const file = join(folder, "guard.cjs");
   const entryPoints = [ownModule("./guard-main", import.meta.url)];
   writeFileSync(file, await bundle({ entryPoints, format: "cjs", banner: {} }));
   return (await works(file)) ? file : null;

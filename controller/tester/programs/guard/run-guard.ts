@@ -1,12 +1,13 @@
-/** Lets the programs of one run reach only the servers that the command names, and collects what else they have tried. */
+/** Lets the programs of one run reach only the servers that the command names and write only their own files, and collects what else they have tried. */
 
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:dgram";
-import { mkdtempSync, readFileSync } from "node:fs";
+import { mkdtempSync, readFileSync, realpathSync, statSync } from "node:fs";
 import { isIP } from "node:net";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
-import type { GuardNote, GuardRules, NamedServer } from "../../../../device/program/protocol/guard.ts";
+import { dirname, join } from "node:path";
+import type { FileLayout } from "../../../../device/program/protocol/files.ts";
+import type { FileRules, GuardNote, GuardRules, NamedServer } from "../../../../device/program/protocol/guard.ts";
 import type { Place } from "../../../../device/program/protocol/sockets.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { orElse, removePath } from "../../../base/file-system.ts";
@@ -30,6 +31,8 @@ export type GuardFindings = {
   readonly refused: readonly string[];
   /** Those that a node has tried in vain, although a real socket of a node has served them at some time. */
   readonly served: readonly string[];
+  /** Set if a node was stopped before it could change a file of the user. It replaces the failure of that node. */
+  readonly stop: { readonly failure: null; readonly benchFailure: string } | undefined;
 };
 
 const nothing: NodeReach = { ports: [], redirects: {} };
@@ -78,15 +81,27 @@ export class RunGuard {
     if (command.isConfined === true) return command;
     const environment = { ...quietNpm, ...command.environment, ADRIFT_GUARD: JSON.stringify(this.#rulesFor(reach)) };
     const withRules = { ...command, environment };
-    const kernelGuard = this.kernelGuardFor(reach);
+    const { ADRIFT_FILES = "{}", ADRIFT_TIMESTAMPS: ledger } = command.environment;
+    const { testFolder }: Partial<FileLayout> = JSON.parse(ADRIFT_FILES);
+    const ownFolders = [testFolder, ledger && dirname(ledger)].filter((folder) => folder !== undefined);
+    const kernelGuard = this.kernelGuardFor(reach, ownFolders);
     if (kernelGuard !== null) return underKernelGuard(withRules, kernelGuard);
     return this.#guarding.kind === "namespace" ? withoutNetwork(withRules) : withRules;
   }
 
   /** `null` unless the programs run under the kernel's guard. */
-  kernelGuardFor(reach: NodeReach): KernelGuard | null {
+  kernelGuardFor(reach: NodeReach, ownFolders: readonly string[] = []): KernelGuard | null {
     if (this.#guarding.kind !== "on") return null;
-    return { node: process.execPath, file: this.#guarding.file, rules: this.#rulesFor(reach), run: this.#run };
+    const { file } = this.#guarding;
+    const real = (paths: readonly string[]): string[] =>
+      paths.flatMap((path) => orElse(() => [realpathSync(path)], []));
+    const files: FileRules = {
+      ownFolders: real([this.#folder, ...ownFolders]),
+      temporaryFolders: real([tmpdir(), "/tmp", "/var/tmp", "/dev/shm"]),
+      // The clock of files lags behind that of `Date`.
+      sinceMs: statSync(file).mtimeMs,
+    };
+    return { node: process.execPath, file, rules: { ...this.#rulesFor(reach), files }, run: this.#run };
   }
 
   /** Notes a port of `localhost` that leads to no node in the simulated network. */
@@ -107,12 +122,14 @@ export class RunGuard {
     for (const [refused, port] of this.#simulated)
       if (!simulatedPorts.includes(port)) notes.push({ refused, unlessServed: port });
     const places = new Set<unknown>(notes.flatMap((note) => ("served" in note ? note.served : [])));
+    const changed = notes.find((note) => "changed" in note)?.changed;
     const refusals = notes.filter((note) => "refused" in note);
     const addressesWhere = (isServed: boolean): string[] =>
       refusals.filter(({ unlessServed }) => places.has(unlessServed) === isServed).map(({ refused }) => refused);
     return {
       refused: [...new Set([...withoutSearchDomains([...this.#names]), ...addressesWhere(false)])],
       served: addressesWhere(true),
+      stop: changed === undefined ? undefined : { failure: null, benchFailure: stopSentence(changed) },
     };
   }
 
@@ -132,6 +149,13 @@ export class RunGuard {
       nameServerPort,
     };
   }
+}
+
+function stopSentence(path: string): string {
+  return (
+    `A node was stopped before it could change ${path}, which is not in its copy of the project. Keep the data in the project's ` +
+    "folder or in the directory ADRIFT_DATA, and build the program before the test."
+  );
 }
 
 function isDnsName(host: string): boolean {

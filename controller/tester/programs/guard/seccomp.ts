@@ -1,41 +1,32 @@
-/** Linux's seccomp notifications: the kernel holds each call that names a socket's address, until this process has answered. */
+/** Linux's seccomp notifications: the kernel holds certain system calls until this process has answered. */
 
 import { dlopen, getRawPointer } from "node:ffi";
+import { constants as fileConstants, openSync } from "node:fs";
 import { constants } from "node:os";
-
-/** The calls that are held. */
-export type SocketCallName = "connect" | "bind" | "sendto" | "sendmsg" | "sendmmsg";
+import { missingCalls, type SystemCall } from "./system-calls.ts";
 
 /** A call that waits for its answer. */
 export type HeldCall = {
   readonly id: bigint;
   /** The calling thread. */
   readonly tid: number;
-  readonly name: SocketCallName;
+  readonly name: string;
   readonly args: readonly bigint[];
 };
 
-type Architecture = {
-  /** `AUDIT_ARCH_…` */
-  readonly id: number;
-  readonly seccomp: bigint;
-  readonly calls: Readonly<Record<SocketCallName, number>>;
-};
+/** The `AUDIT_ARCH_…` of each architecture, and the numbers of the calls that the C library has no function for. */
+const architectures = {
+  x64: { id: 0xc000_003e, seccomp: 317n, pidfdOpen: 434n },
+  arm64: { id: 0xc000_00b7, seccomp: 277n, pidfdOpen: 434n },
+} as const;
+const arch = process.arch === "arm64" ? "arm64" : "x64";
 
-const architectures: Readonly<Record<string, Architecture>> = {
-  x64: { id: 0xc000_003e, seccomp: 317n, calls: { connect: 42, bind: 49, sendto: 44, sendmsg: 46, sendmmsg: 307 } },
-  arm64: {
-    id: 0xc000_00b7,
-    seccomp: 277n,
-    calls: { connect: 203, bind: 200, sendto: 206, sendmsg: 211, sendmmsg: 269 },
-  },
-};
-
-/** These have the same numbers on all architectures. */
-const [ioUringSetup, pidfdOpen] = [425, 434n];
+const { O_CREAT, O_RDWR, O_TRUNC, O_WRONLY } = fileConstants;
+/** `O_ASYNC` has no effect in `open`, so it can mark the calls of this process. */
+const unheldFlag = 0x2000;
 
 /** From `linux/filter.h`, `linux/seccomp.h`, `linux/prctl.h` and `poll.h`. */
-const bpf = { load: 0x20, jumpIfEqual: 0x15, return: 0x06 } as const;
+const bpf = { load: 0x20, jumpIfEqual: 0x15, jumpIfAnyBit: 0x45, return: 0x06 } as const;
 const offsets = { number: 0, architecture: 4, args: 16 } as const;
 const actions = { allow: 0x7fff_0000, notify: 0x7fc0_0000, failWith: 0x0005_0000 } as const;
 const filterFlags = { keepSpeculation: 4n, newListener: 8n, ignoreSignalsWhileHeld: 32n } as const;
@@ -51,22 +42,21 @@ const { functions: libc } = dlopen(null, {
   getxattr: { arguments: ["string", "string", "pointer", "u64"], return: "i32" },
 });
 
-/** The filter of this thread, and of all processes that it starts. It cannot be removed, so this thread must use no socket. */
-export class SocketCalls {
+/** The filter of this thread, and of all processes that it starts. It cannot be removed, so this thread must make no held call. */
+export class CallFilter {
   readonly #listener: number;
-  readonly #names: ReadonlyMap<number, SocketCallName>;
+  readonly #names: ReadonlyMap<number | undefined, string>;
 
   /** Also lets this process end with its parent. @throws {Error} if the system does not allow such a filter */
-  constructor() {
-    const architecture = architectures[process.arch];
-    if (architecture === undefined) throw new Error(`There is no filter for ${process.arch}.`);
-    this.#names = new Map(Object.entries(architecture.calls).map(([name, number]) => [number, name as SocketCallName]));
+  constructor(calls: Readonly<Record<string, SystemCall>>) {
+    if (process.arch !== arch) throw new Error(`There is no filter for ${process.arch}.`);
+    this.#names = new Map(Object.entries(calls).map(([name, call]) => [call[arch], name]));
     libc.prctl(prctl.setParentDeathSignal, BigInt(constants.signals.SIGKILL), 0n, 0n, 0n);
     libc.prctl(prctl.setNoNewPrivileges, 1n, 0n, 0n, 0n);
-    const filter = filterFor(architecture);
+    const filter = filterFor(Object.values(calls));
     const install = (flags: bigint): number => {
       const program = BigUint64Array.of(BigInt(filter.length / 8), getRawPointer(filter));
-      return libc.syscall(architecture.seccomp, setModeFilter, flags, program);
+      return libc.syscall(architectures[arch].seccomp, setModeFilter, flags, program);
     };
     const flags = filterFlags.newListener | filterFlags.keepSpeculation;
     // Linux has this flag since 5.19.
@@ -77,7 +67,7 @@ export class SocketCalls {
 
   /** Blocks, and yields each call until this child process has ended. */
   *during(pid: number): Generator<HeldCall> {
-    const child = libc.syscall(pidfdOpen, BigInt(pid), 0n, null);
+    const child = libc.syscall(architectures[arch].pidfdOpen, BigInt(pid), 0n, null);
     if (child < 0) throw new Error("The kernel has refused pidfd_open.");
     for (;;) {
       // Each `pollfd` has its descriptor, and then the wanted and the returned events in one word.
@@ -113,6 +103,11 @@ export class SocketCalls {
   }
 }
 
+/** Opens a file for this process, which cannot answer its own calls. */
+export function openUnheld(path: string, flags: number): number {
+  return openSync(path, flags | unheldFlag);
+}
+
 /** Whether the first argument of a call is a socket for UDP. */
 export function usesUdp({ tid, args: [descriptor] }: HeldCall): boolean {
   const name = Buffer.alloc(32);
@@ -120,32 +115,51 @@ export function usesUdp({ tid, args: [descriptor] }: HeldCall): boolean {
   return name.toString("latin1").startsWith("UDP");
 }
 
-/** A jump skips as many instructions as it says, depending on whether the loaded word equals its value. */
-function filterFor({ id, calls: { sendto, ...others } }: Architecture): Buffer {
-  const load = (offset: number): Buffer => instruction(bpf.load, offset);
-  const end = (action: number): Buffer => instruction(bpf.return, action);
-  const endIf = (value: number, action: number): Buffer[] => [instruction(bpf.jumpIfEqual, value, 0, 1), end(action)];
-  const endUnless = (value: number, action: number): Buffer[] => [
-    instruction(bpf.jumpIfEqual, value, 1, 0),
-    end(action),
-  ];
+function filterFor(calls: readonly SystemCall[]): Buffer {
+  const missing = actions.failWith | constants.errno.ENOSYS;
   return Buffer.concat([
     load(offsets.architecture),
-    ...endUnless(id, actions.allow),
+    instruction(bpf.jumpIfEqual, architectures[arch].id, 1, 0),
+    end(actions.allow),
     load(offsets.number),
-    // A ring could connect without a call. Libraries do without one, as on an older kernel.
-    ...endIf(ioUringSetup, actions.failWith | constants.errno.ENOSYS),
-    ...Object.values(others).flatMap((number) => endIf(number, actions.notify)),
-    ...endUnless(sendto, actions.allow),
-    // `send` is `sendto` with an address of length 0.
-    load(offsets.args + 5 * 8),
-    ...endIf(0, actions.allow),
-    end(actions.notify),
+    ...Object.values(missingCalls).flatMap((number) => when(bpf.jumpIfEqual, number, [end(missing)])),
+    ...calls.flatMap((call) => {
+      const number = call[arch];
+      return number === undefined ? [] : when(bpf.jumpIfEqual, number, stepsFor(call));
+    }),
+    end(actions.allow),
   ]);
 }
 
-function instruction(code: number, value: number, ifEqual = 0, otherwise = 0): Buffer {
-  const bytes = Buffer.of(code, 0, ifEqual, otherwise, 0, 0, 0, 0);
+function stepsFor({ openFlags, addressLength }: SystemCall): readonly Buffer[] {
+  const [allow, hold] = [end(actions.allow), end(actions.notify)];
+  if (addressLength !== undefined)
+    return [load(offsets.args + 8 * addressLength), ...when(bpf.jumpIfEqual, 0, [allow]), hold];
+  if (openFlags === undefined) return [hold];
+  return [
+    load(offsets.args + 8 * openFlags),
+    ...when(bpf.jumpIfAnyBit, unheldFlag, [allow]),
+    ...when(bpf.jumpIfAnyBit, O_WRONLY | O_RDWR | O_CREAT | O_TRUNC, [hold]),
+    allow,
+  ];
+}
+
+/** Compares the loaded word with a value, and skips the steps unless it matches. */
+function when(jump: number, value: number, steps: readonly Buffer[]): readonly Buffer[] {
+  return [instruction(jump, value, 0, steps.length), ...steps];
+}
+
+function load(offset: number): Buffer {
+  return instruction(bpf.load, offset);
+}
+
+function end(action: number): Buffer {
+  return instruction(bpf.return, action);
+}
+
+/** A jump skips as many instructions as one of its last two arguments says. */
+function instruction(code: number, value: number, ifMatching = 0, otherwise = 0): Buffer {
+  const bytes = Buffer.of(code, 0, ifMatching, otherwise, 0, 0, 0, 0);
   bytes.writeUInt32LE(value, 4);
   return bytes;
 }

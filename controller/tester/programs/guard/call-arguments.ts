@@ -1,8 +1,9 @@
-/** Reads the addresses of a held call from the memory of its process, and replaces them. */
+/** Reads the addresses and paths of a held call from the memory of its process, and replaces addresses. */
 
-import { closeSync, openSync, readSync, writeSync } from "node:fs";
+import { closeSync, constants, readSync, writeSync } from "node:fs";
 import { ipAddressOf } from "../process/socket-table.ts";
-import type { HeldCall } from "./seccomp.ts";
+import { type HeldCall, openUnheld } from "./seccomp.ts";
+import type { FileArgument } from "./system-calls.ts";
 
 /** An IP address with its port, and where the caller keeps it. One of IPv4 stays so on a socket for IPv6. */
 export type InternetAddress = {
@@ -18,6 +19,9 @@ export type UnixAddress = { readonly path: string };
 const families = { unix: 1, v4: 2, v6: 10 } as const;
 /** The sizes of `sockaddr_storage` and `mmsghdr`, and the most messages that one call sends. */
 const [addressBytesMax, messageBytes, messagesMax] = [128, 64, 1_024];
+
+/** `AT_FDCWD` and `PATH_MAX`. */
+const [workingFolder, pathBytesMax] = [-100, 4_096];
 
 /** Omits other families, such as netlink. @throws {Error} if the process does not let this one read its memory */
 export function addressesOf({ tid, name, args }: HeldCall): readonly (InternetAddress | UnixAddress)[] {
@@ -37,6 +41,20 @@ export function addressesOf({ tid, name, args }: HeldCall): readonly (InternetAd
       addressAt(header.readBigUInt64LE(0), header.readBigUInt64LE(8)),
     );
   });
+}
+
+/** A path as the caller spells it, and the link in `/proc` to the folder where it begins. It is empty for that file itself. */
+export function pathOf(
+  { tid, args }: HeldCall,
+  argument: FileArgument,
+): { readonly folder: string; readonly path: string } {
+  const argumentAt = (index: number | undefined): bigint | undefined => (index === undefined ? undefined : args[index]);
+  const descriptor = Number(BigInt.asIntN(32, argumentAt(argument.folder) ?? BigInt(workingFolder)));
+  const pointer = argumentAt(argument.path) ?? 0n;
+  const bytes = Buffer.alloc(pathBytesMax);
+  if (pointer !== 0n) withMemory(tid, (memory) => readSync(memory, bytes, 0, bytes.length, pointer));
+  const folder = `/proc/${tid}/${descriptor === workingFolder ? "cwd" : `fd/${descriptor}`}`;
+  return { folder, path: bytes.toString("utf8", 0, bytes.indexOf(0)) };
 }
 
 /** Lets the address lead to this port of 127.0.0.1. */
@@ -61,7 +79,7 @@ function asInteger(register: bigint): number {
 }
 
 function withMemory<Result>(tid: number, use: (descriptor: number) => Result): Result {
-  const descriptor = openSync(`/proc/${tid}/mem`, "r+");
+  const descriptor = openUnheld(`/proc/${tid}/mem`, constants.O_RDWR);
   try {
     return use(descriptor);
   } finally {

@@ -1,6 +1,6 @@
-/** Decides for the kernel's guard whether a call stays within the test, and records each one that does not. */
+/** Decides for the kernel's guard whether a call on a socket stays within the test, and records each one that does not. */
 
-import { appendFileSync, readlinkSync, realpathSync } from "node:fs";
+import { readlinkSync, realpathSync } from "node:fs";
 import { constants } from "node:os";
 import { basename, resolve } from "node:path";
 import type { GuardNote, GuardRules } from "../../../../device/program/protocol/guard.ts";
@@ -10,11 +10,11 @@ import { processesWith } from "../process/daemons.ts";
 import { familyOf } from "../process/meter.ts";
 import { socketInodesOf } from "../process/open-resources.ts";
 import { internetSockets, namedSockets } from "../process/socket-table.ts";
-import { addressesOf, type InternetAddress, redirect } from "./call-addresses.ts";
-import { type HeldCall, type SocketCalls, usesUdp } from "./seccomp.ts";
+import { addressesOf, type InternetAddress, redirect } from "./call-arguments.ts";
+import { type CallFilter, type HeldCall, usesUdp } from "./seccomp.ts";
 
 const { addressText, classify, launcherSocket, namesHost } = sharedRules;
-const { EACCES, ECONNREFUSED, ENETUNREACH, ENOENT } = constants.errno;
+const { ECONNREFUSED, ENETUNREACH, ENOENT } = constants.errno;
 const allowed = 0;
 const dnsPort = 53;
 /** Linux chooses ports from this one on for sockets that ask for none. */
@@ -26,34 +26,29 @@ const systemSocket = /^(?:\/var)?\/run\/(?:nscd|systemd|dbus)\/|^\/var\/lib\/sss
 const resolverSocket = /^\/run\/systemd\/resolve\//;
 
 /** The judge of one start of a node. Its results are an `errno`, or 0 for a call that may go on. */
-export class CallJudge {
+export class SocketJudge {
   readonly #rules: GuardRules;
   readonly #mark: string;
-  readonly #calls: SocketCalls;
+  readonly #filter: CallFilter;
+  readonly #record: (note: GuardNote) => void;
   /** The addresses at which a node was found. A search reads the descriptors of all nodes, so it must be rare. */
   readonly #served = new Set<string>();
   /** The inodes of the listening sockets that no node had at a search. */
   readonly #foreign = new Set<string>();
-  readonly #recorded = new Set<string>();
 
   /** @param mark A `NAME=value` with which all nodes of the run were started. */
-  constructor(rules: GuardRules, mark: string, calls: SocketCalls) {
+  constructor(rules: GuardRules, mark: string, filter: CallFilter, record: (note: GuardNote) => void) {
     this.#rules = rules;
     this.#mark = mark;
-    this.#calls = calls;
+    this.#filter = filter;
+    this.#record = record;
   }
 
   judge(call: HeldCall): number {
-    try {
-      const results = addressesOf(call).map((address) =>
-        "path" in address ? this.#judgeUnix(call, address.path) : this.#judgeInternet(call, address),
-      );
-      return results.find((result) => result !== allowed) ?? allowed;
-    } catch {
-      // A process that has changed its user, for example, hides its memory.
-      if (this.#calls.isHeld(call)) this.#record({ refused: "an address that Adrift could not read" });
-      return EACCES;
-    }
+    const results = addressesOf(call).map((address) =>
+      "path" in address ? this.#judgeUnix(call, address.path) : this.#judgeInternet(call, address),
+    );
+    return results.find((result) => result !== allowed) ?? allowed;
   }
 
   #judgeInternet(call: HeldCall, address: InternetAddress): number {
@@ -62,7 +57,7 @@ export class CallJudge {
     if (port === 0) return allowed;
     if (call.name === "bind") return this.#allow(port);
     const kind = port === dnsPort ? (this.#rules.nameServerPort ?? "named") : classify(this.#rules, host, port);
-    if (typeof kind === "number" && this.#calls.isHeld(call)) redirect(call, address, kind);
+    if (typeof kind === "number" && this.#filter.isHeld(call)) redirect(call, address, kind);
     if (typeof kind === "number" || kind === "named") return allowed;
     const refused = addressText(host, port);
     if (kind === "remote") return this.#refuse({ refused }, ENETUNREACH);
@@ -116,12 +111,6 @@ export class CallJudge {
   #refuse(note: GuardNote, errno: number): number {
     this.#record(note);
     return errno;
-  }
-
-  #record(note: GuardNote): void {
-    const line = `${JSON.stringify(note)}\n`;
-    if (!this.#recorded.has(line)) appendFileSync(this.#rules.journal, line);
-    this.#recorded.add(line);
   }
 }
 
