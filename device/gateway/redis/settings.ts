@@ -30,7 +30,7 @@ export const cacheDefaults: CacheSettings = {
   between: "wait",
   sessionMs: null,
   maxmemoryMegabytes: 32,
-  eviction: "volatile-lru",
+  eviction: "noeviction",
   origin: null,
 };
 

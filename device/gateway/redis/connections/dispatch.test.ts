@@ -16,7 +16,7 @@ test.each([
     "-ERR DB index is out of range|-ERR unknown command 'client|id', with args beginning with: |",
   ],
   ["CLIENT SETNAME a;HELLO 4;CLIENT GETNAME", "+OK|-NOPROTO unsupported protocol version|$1|a|"],
-  ["CONFIG GET maxmemory* SAVE", "*6|$9|maxmemory|$4|2000|$16|maxmemory-policy|$12|volatile-lru|$4|save|$0||"],
+  ["CONFIG GET maxmemory* SAVE", "*6|$9|maxmemory|$4|2000|$16|maxmemory-policy|$10|noeviction|$4|save|$0||"],
   ["CONFIG SET a b", "-ERR unknown subcommand 'SET'. This cache has CONFIG GET.|"],
   ["TIME;INFO keyspace", "*2|$10|1800000000|$6|250000|$44|# Keyspace|db1:keys=3,expires=2,avg_ttl=0||"],
   ["COMMAND INFO get x", "*2|*10|$3|get|:2|*1|+readonly|:1|:1|:1|*0|*0|*0|*0|$-1|"],
