@@ -4,11 +4,10 @@ import { spawnSync } from "node:child_process";
 import { realpathSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
-import { ReadStream } from "node:tty";
 import { printable, printableLines } from "../../../device/printable.ts";
-import { readAnswer } from "../../base/answer.ts";
+import { requireConsent } from "../../base/answer.ts";
 import { orElse } from "../../base/file-system.ts";
-import { type Shell, UserError } from "../../base/shell.ts";
+import type { Shell } from "../../base/shell.ts";
 import { type Unconfined, whyUnconfined } from "../judge/confinement.ts";
 import { bundleJudge } from "../judge/processes.ts";
 import { whyNoGo } from "./go-submission.ts";
@@ -46,27 +45,13 @@ export async function prepareGrading(
     return notGradedAfter(error);
   }
   if (unconfined !== null && labs.length > 0) {
-    shell.err.write(
+    const risk =
       `Submissions cannot be confined here (${printable(unconfined.reason)}). Only Node.js keeps TypeScript away from your files, ` +
-        `and labs 19 and 23 in another language run with all your rights.\n${unconfined.remedy}\n`,
-    );
-    if (yes !== true) await confirmUnconfined(shell);
+      `and labs 19 and 23 in another language run with all your rights.\n${unconfined.remedy}`;
+    if (yes === true) shell.err.write(`${risk}\n`);
+    else await requireConsent(shell, risk, "Nothing was graded.");
   }
   return { seed: seed ?? null, judgeFile, python, view: unconfined === null ? { shown, hidden } : null };
-}
-
-/** Asks in a terminal. @throws {UserError} unless the user agrees, and so always in a script */
-async function confirmUnconfined({ input, err }: Shell): Promise<void> {
-  if (!(input instanceof ReadStream && err.isTerminal))
-    throw new UserError("Nothing was graded. To grade without confinement, add --yes.");
-  // The command handles Ctrl-C itself, so that alone would not end the wait.
-  const cancel = () => input.destroy();
-  process.once("SIGINT", cancel);
-  err.write("Run the submissions without confinement? [y/N] ");
-  const answer = await readAnswer(input).catch(() => "");
-  process.off("SIGINT", cancel);
-  if (!/^y(?:es)?$/i.test(answer))
-    throw new UserError("Nothing was graded. To grade without confinement, answer y or add --yes.");
 }
 
 /** Python's program, its folder and that of its libraries, which are often in the user's home. Empty without Python. */

@@ -138,7 +138,7 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
     const child = start([...withoutNamespaces, ...adrift, "lab", "--grade", learner]);
     child.stdin.end("y\n");
     const [err, [status]] = await Promise.all([text(child.stderr), once(child, "close")]);
-    expect([status, err]).toEqual([64, expect.stringContaining("To grade without confinement, add --yes.")]);
+    expect([status, err]).toEqual([64, expect.stringContaining("Nothing was graded. To continue anyway, add --yes.")]);
     expect(readFileSync(mark, "utf8")).toBe("");
   });
 
