@@ -30,6 +30,7 @@ const documentedModules = [
 
 /** Files that may reach standard output and error without a `Shell`. */
 const directWriters = [
+  "controller/tester/programs/process/wrapper.ts",
   // The filters themselves.
   "controller/cli/process.ts",
   "controller/base/terminal.ts",

@@ -191,24 +191,30 @@ test("a common log and temporary files of the same name do not prevent a verdict
   expect((await testStore(store, "--node-count 2")).verdict).toBe("invalid");
 });
 
-test.skipIf(process.platform === "win32")(
-  "a server that keeps no journal gets no verdict if a file beyond the limits of a copy has changed",
+test.runIf(process.platform === "linux")(
+  "a server without the preload is stopped before it changes a file beyond the limits of a copy",
   async () => {
-    const { folder, adrift, remove } = createTestShell();
-    onTestFinished(remove);
-    const write = (name: string, text: string) => writeFileSync(join(folder, name), text);
-    write("model.mjs", model);
+    const { folder, write, testCommand } = createProject();
     write("large", "");
     truncateSync(join(folder, "large"), (copyLimits.mib << 20) + 1);
     write("server.cjs", server(`fs.appendFileSync("large", "x"); ${inFile('"db.json"')}`));
     // Without the preload, this stands for a server in another language.
     write("start.sh", `NODE_OPTIONS= exec ${JSON.stringify(process.execPath)} server.cjs`);
-    const { verdict, promises } = JSON.parse(
-      (await adrift("test --json --model model.mjs --time-limit 2 --node-count 2 -- sh start.sh".split(" "))).out,
-    );
-    expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(join(folder, "large"))]);
+    const { verdict, promises } = await testCommand("--node-count 2", "sh start.sh");
+    expect([verdict, promises[0].reason]).toEqual([
+      "unknown",
+      expect.stringContaining(`change ${join(folder, "large")},`),
+    ]);
   },
 );
+
+test.runIf(process.platform === "linux")("so is a server's child in another language, during a run", async () => {
+  const { elsewhere, testStore } = createProject();
+  const file = join(elsewhere, "new");
+  const store = `const get = () => 7, put = () => require("node:child_process").spawnSync("touch", [${JSON.stringify(file)}]);`;
+  const { verdict, promises } = await testStore(store, "--node-count 1");
+  expect([verdict, promises[0].reason]).toEqual(["unknown", expect.stringContaining(`change ${file},`)]);
+});
 
 const hasPython = spawnSync("python3", ["--version"]).status === 0;
 

@@ -12,7 +12,7 @@ const linksMax = 40;
 const kernelFile = /^\/(?:dev(?!\/shm\/)|proc|sys)\//;
 /** Where compilers, runtimes and package managers keep what they can make again. */
 const toolFolder =
-  /\/(?:__pycache__|\.cache|\.npm|corepack|\.?pnpm(?:-store)?|\.yarn\/berry|\.cargo|\.m2|\.gradle|\.dotnet|\.bun|\.config\/go|hsperfdata_[^/]+)(?:\/|$)/;
+  /\/(?:__pycache__|\.cache|\.npm|corepack|\.?pnpm(?:-store)?|\.yarn\/berry|\.cargo|\.rustup|\.m2|\.gradle|\.dotnet|\.nuget|\.bun|go\/(?:pkg|telemetry)|\.?venv\/\.lock|hsperfdata_[^/]+)(?:\/|$)/;
 
 /** The first of the user's files that a call would change; `undefined` if there is none. */
 export function findUsersFile(call: HeldCall, rules: FileRules): string | undefined {

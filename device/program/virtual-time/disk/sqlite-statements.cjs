@@ -82,7 +82,7 @@ function locatedSql(library, connection, sql) {
   });
 }
 
-/** @type {(library: SqliteLibrary, args: unknown[], newTarget: Function) => SqliteConnection} */
+/** @type {(library: SqliteLibrary, args: unknown[], newTarget: NewableFunction) => SqliteConnection} */
 function open({ Database, opensReadOnly }, args, newTarget) {
   const { name, path } = locateDatabase(args[0], opensReadOnly(args));
   if (path === null) return Reflect.construct(Database, args, newTarget);
