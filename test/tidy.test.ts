@@ -30,7 +30,6 @@ const documentedModules = [
 
 /** Files that may reach standard output and error without a `Shell`. */
 const directWriters = [
-  "controller/tester/programs/process/wrapper.ts",
   // The filters themselves.
   "controller/cli/process.ts",
   "controller/base/terminal.ts",
@@ -51,6 +50,7 @@ const directWriters = [
   "device/program/virtual-time/untested/main.cjs",
   // Its output goes to a node's log.
   "controller/tester/clients/http/adapter-server.ts",
+  "controller/tester/programs/process/wrapper.ts",
   "controller/bench/agents/agent-process.ts",
   "controller/course/grader/grader-process.ts",
   // They keep a user's function or model from writing to them.

@@ -62,7 +62,11 @@ describe("given clients of the cache on a simulated bench", () => {
 
   test("when they fill a small cache, then the events show its leader", () => {
     const events: WorldEvent[] = [];
-    const world = start(["fill"], { maxmemoryMegabytes: 0.002 }, { onEvent: (event) => events.push(event) });
+    const world = start(
+      ["fill"],
+      { maxmemoryMegabytes: 0.002, eviction: "volatile-lru" },
+      { onEvent: (event) => events.push(event) },
+    );
     const leader = { board: world.services.boardOf(cacheLeader), token: expect.any(Number) };
     expect(events.filter(({ kind }) => kind === "cacheLeader")).toMatchObject([{ leader }]);
   });

@@ -150,7 +150,7 @@ describe("expiry", () => {
 
 describe("a full cache", () => {
   test("evicts the least recently used keys with a time to live, then refuses writes but not deletions", () => {
-    const cluster = new TestCluster({ maxmemoryMegabytes });
+    const cluster = new TestCluster({ maxmemoryMegabytes, eviction: "volatile-lru" });
     const client = cluster.connect();
     client.call(...each(7, (at) => `SET p${at} ${value}`), ...each(3, (at) => `SETEX t${at} 99 ${value}`), "GET t0");
     client.call(`SET p7 ${value}`, `SET p8 ${value}`);
@@ -171,8 +171,8 @@ describe("a full cache", () => {
     expect(keysIn(cluster)).toEqual([...each(8, (at) => `k${at}`), "n1", "n2"]);
   });
 
-  test("with noeviction it evicts nothing, and a value above the limit evicts nothing under any policy", () => {
-    const strict = new TestCluster({ maxmemoryMegabytes, eviction: "noeviction" });
+  test("by default it evicts nothing, and a value above the limit evicts nothing under any policy", () => {
+    const strict = new TestCluster({ maxmemoryMegabytes });
     expect(strict.connect().call(...each(12, (at) => `SETEX k${at} 99 ${value}`))).toEqual(outOfMemory);
     const lenient = new TestCluster({ maxmemoryMegabytes, eviction: "allkeys-lru" });
     expect([lenient.connect().call("SET k 1", "SETRANGE large 5000 x"), keysIn(lenient)]).toEqual([outOfMemory, ["k"]]);

@@ -9,7 +9,7 @@ const keyCount = 24_000;
 const keysPerTurnMax = 9_000;
 
 test("no turn of a board goes through all keys of a full cache, so that heartbeats never wait for long", () => {
-  const cluster = new TestCluster({ maxmemoryMegabytes: 2 });
+  const cluster = new TestCluster({ maxmemoryMegabytes: 2, eviction: "volatile-lru" });
   const client = cluster.connect();
   client.call("GET k");
   for (let first = 0; first < keyCount; first += 1_000) {
