@@ -1,112 +1,35 @@
-/** Tests a learner's nodes with several seeds, until one fails. */
+/** Tests a learner's nodes: in virtual time if their program supports it, and behind the guards that it needs. */
 
 import { mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Program } from "../../device/node/index.ts";
-import type { MessageLog } from "../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../base/child/cleanup-process.ts";
 import { removePath } from "../base/file-system.ts";
 import { UserError } from "../base/shell.ts";
-import { runAllStages, type StagesWatcher } from "./all-stages.ts";
 import { withAdapter } from "./clients/http/adapter.ts";
 import { remoteRisks, startsNode, unguardedRisks } from "./consent.ts";
 import { type Peers, runWithPeers } from "./peer-addresses.ts";
-import { drawnKinds } from "./plan/faults/nemesis.ts";
-import { clientNodesOf, type RunSettings } from "./plan/settings.ts";
-import type { StageName } from "./plan/stage-names.ts";
+import { clientNodesOf } from "./plan/settings.ts";
 import { isNodeItself, type ProgramCommand } from "./programs/command.ts";
 import { NeedsGuard, NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { hasNamespaces } from "./programs/guard/namespace.ts";
 import { type Guarding, RunGuard, strongestGuarding } from "./programs/guard/run-guard.ts";
-import { commandInStage } from "./programs/mit/build.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
-import { runBeforeEach } from "./programs/outside/before-each.ts";
 import { namedServersOf, readOutsideVariables } from "./programs/outside/variables.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { measureBaseline, noFaults } from "./run/baseline-run.ts";
+import { noFaults } from "./run/baseline-run.ts";
 import { withPorts } from "./run/discover-ports.ts";
-import type { RunWatcher } from "./run/driver.ts";
-import {
-  type CommandProgram,
-  type ExecuteRun,
-  executeRun,
-  type JournalWriter,
-  type NodeProgram,
-  type RunTools,
-} from "./run/execute.ts";
+import { type CommandProgram, type ExecuteRun, executeRun, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
 import type { StartRealService } from "./run/real-service.ts";
-import type { RecordedRun } from "./run/result.ts";
-import type { SeriesWatcher } from "./seeds/dispatch.ts";
-import { comparison, isErratic, runAside, runSeed, type SeedParts, shrinkRun } from "./seeds/seed-run.ts";
-import { runSeries, type SeriesPlan } from "./seeds/series.ts";
-import type { RunSize } from "./shrink/variant.ts";
-import type { ShrinkParts } from "./shrink/variant-runs.ts";
-import { runStage, type StagePlan } from "./stages/stage-runs.ts";
-import { measureRun } from "./verdict/costs.ts";
-import { reachedFaults } from "./verdict/fault-reach.ts";
-import { kindsTried } from "./verdict/faults.ts";
-import { judgeRun, type RunDemands } from "./verdict/judge.ts";
-
-/** What to run. */
-export type TestPlan = {
-  readonly settings: Omit<RunSettings, "seed" | "isRealTime">;
-  readonly demands: RunDemands;
-  readonly program: NodeProgramGiven;
-  readonly firstSeed: number;
-  readonly runs: number;
-  /** Whether to use real time even if the program could keep virtual time. */
-  readonly isReal: boolean;
-  /** Replaces the load and the faults of `settings`. */
-  readonly stage?: StagePlan | undefined;
-  /** Whether a run in virtual time may be replaced by a smaller one that fails. Only for the requests of a model file. */
-  readonly mayShrink?: boolean;
-  /** In virtual time, replaces the single run of `settings` with a series of short ones. */
-  readonly series?: SeriesPlan | undefined;
-};
-
-/** A program for the boards of a bench in real time. */
-export type ProgramOnBoards = {
-  readonly kind: "boards";
-  /** Why its runs are in real time, as part of a sentence. */
-  readonly where: string;
-  /** Where the program was looked up on this machine. */
-  readonly folder: string;
-  /** Whether the nodes may use this machine's network. */
-  readonly sharesNetwork: boolean;
-  /** Starts the bench, does the work, and cleans up. */
-  use<Result>(watcher: TestWatcher, work: (run: ExecuteRun) => Promise<Result>): Promise<Result>;
-};
-
-/** A program that has not yet been probed for whether it acts in turns. */
-export type NodeProgramGiven =
-  Pick<CommandProgram, "kind" | "command"> | ({ readonly kind: "file" } & FunctionFile) | ProgramOnBoards;
-
-/** Follows the runs. */
-export type TestWatcher = RunWatcher &
-  SeriesWatcher &
-  StagesWatcher & {
-    onRun(run: number, of: number): void;
-    /** Called when the runs begin again in real time. `why` is part of a sentence. */
-    onRealTime?(why: string): void;
-    /** Called with a sentence for each thing that the test could change outside itself. Throws unless the user consents. */
-    confirm?(risks: readonly string[]): Promise<void>;
-    /** See `ShrinkParts.onShrinking`. */
-    onShrinking?(share: number, smallest: RunSize): void;
-    /** Called with each seed's run except the last, or with the last run of each stage except the last. */
-    readonly onPassed?: ((reported: ReportedRun) => void) | null;
-    onEnd?(finished: ReportedRun, logFolder: string): void;
-    /** Called when a run on boards begins, with its outcome in case this process is killed. */
-    openJournal?(unfinished: ReportedRun, logFolder: string): JournalWriter | undefined;
-    /** Prints a text for the user while a run goes on. */
-    readonly write?: (text: string) => void;
-    readonly onMessage?: MessageLog | undefined;
-    readonly onErrorLine?: ((node: string, line: string) => void) | undefined;
-  };
+import { reset, runHere, runSeeds, seedPartsOf, withoutRecords } from "./run-seeds.ts";
+import { runAside } from "./seeds/seed-run.ts";
+import type { TestPlan, TestWatcher } from "./test-plan.ts";
+import { judgeRun } from "./verdict/judge.ts";
 
 const withoutReset =
   "--outside needs --before-each 'COMMAND', which resets that server before each run. Earlier data could hide a lost write, or " +
@@ -247,13 +170,6 @@ function hasOutside({ settings }: TestPlan): boolean {
   return (settings.backing?.outside.length ?? 0) > 0;
 }
 
-/** Runs the command of `--before-each`, if there is one. */
-async function reset({ settings, program }: TestPlan, { cleanup, watcher }: RunTools): Promise<void> {
-  const text = settings.backing?.beforeEach ?? null;
-  const { folder } = program.kind === "command" ? program.command : program;
-  if (text !== null) await runBeforeEach({ text, folder }, cleanup, watcher.isInterrupted);
-}
-
 /** Runs a file with a function in this process, or as processes if it needs them. */
 async function runFile(
   plan: TestPlan,
@@ -268,112 +184,4 @@ async function runFile(
   return (
     (hasOutside(plan) ? null : await tryInProcess(file, inProcess)) ?? withCommand(file, tools.cleanup, asProcesses)
   );
-}
-
-/** Runs the seeds or the stage on this machine. */
-function runHere(
-  plan: TestPlan,
-  program: NodeProgram,
-  realTime: string | null,
-  watcher: TestWatcher,
-  tools: RunTools,
-): Promise<ReportedRun> {
-  const { stage, series, demands, firstSeed } = plan;
-  const runOne: ExecuteRun = (settings, given) => executeRun(settings, program, given);
-  const parts = { ...seedPartsOf(plan, runOne, watcher, tools), isInProcess: program.kind === "module" };
-  if (series !== undefined && realTime === null) {
-    const settings = { ...plan.settings, isRealTime: false, onMessage: watcher.onMessage };
-    // A reset would disturb the runs in other lanes.
-    const workers = settings.backing?.beforeEach == null ? series.workers : undefined;
-    return runSeries({ ...series, workers }, { ...parts, settings, program, firstSeed, watcher });
-  }
-  if (stage === undefined) return runSeeds(plan, parts, realTime, watcher);
-  const runNamed = async (name: StageName): Promise<ReportedRun> => {
-    const staged =
-      program.kind === "command" ? { ...program, command: commandInStage(program.command, name) } : program;
-    const { storedFormat } = plan.settings;
-    const { run, runs, again } = await runStage({ ...stage, name, storedFormat }, staged, tools, watcher);
-    const { result, judged, stageCase } = run;
-    const costs = measureRun(result, demands.workload);
-    return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
-  };
-  if (stage.isFirstOfAll !== true || program.kind !== "command") return runNamed(stage.name);
-  return runAllStages(program.command, runNamed, watcher);
-}
-
-/** Shows only in the journal of a run on boards. */
-const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
-
-function seedPartsOf(plan: TestPlan, execute: ExecuteRun, watcher: TestWatcher, tools: RunTools) {
-  const { demands, mayShrink = false } = plan;
-  const runOne: ExecuteRun = async (settings, given) => {
-    await reset(plan, given);
-    return execute(settings, given);
-  };
-  const onShrinking = (share: number, smallest: RunSize) => watcher.onShrinking?.(share, smallest);
-  return { runOne, tools, demands, mayShrink, onShrinking };
-}
-
-/** Runs one seed after the other, with the same settings. */
-async function runSeeds(
-  plan: TestPlan,
-  parts: SeedParts & Omit<ShrinkParts, "settings">,
-  realTime: string | null,
-  watcher: TestWatcher,
-): Promise<ReportedRun> {
-  const { demands, firstSeed, runs } = plan;
-  // A run in virtual time must follow from its seed alone.
-  const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
-  const timed = { ...plan.settings, isRealTime: realTime !== null };
-  const baseline = await measureBaseline(timed, (calm) => runAside(calm, parts));
-  const reached = new Set<string>();
-  const hasRandomFaults = drawnKinds(timed).length > 0 && timed.swarm === undefined;
-  const forgoesSeries = realTime === null && demands.workload.isUserDefined === true && hasRandomFaults;
-  for (let number = 1; ; number += 1) {
-    watcher.onRun(number, runs);
-    const seed = firstSeed + number - 1;
-    const settings = { ...timed, baseline, seed, tried, reachedBefore: [...reached] };
-    const openJournal = () =>
-      watcher.openJournal?.(
-        { ...withoutRecords(demands, seed, killed), realTime, runs: number },
-        parts.tools.logFolder,
-      );
-    const first = await runSeed(
-      { ...settings, onMessage: watcher.onMessage },
-      { isFirst: number === 1, isLast: number === runs },
-      { ...parts, tools: { ...parts.tools, openJournal } },
-    );
-    const run = await shrinkRun(first, { ...parts, settings });
-    const measured = (): ReportedRun => ({
-      ...run,
-      runs: number,
-      realTime,
-      costs: measureRun(run.result, demands.workload),
-      ...(plan.series !== undefined && { isOnlyRun: true }),
-      ...(forgoesSeries && { forgoesSeries }),
-    });
-    if (number === runs || run.judged.verdict !== "valid" || isErratic(run)) return measured();
-    watcher.onPassed?.(measured());
-    if (realTime !== null) for (const kind of kindsTried({ faults: reachedFaults(run.result) })) reached.add(kind);
-  }
-}
-
-/** A run that has recorded nothing. */
-function withoutRecords(demands: RunDemands, seed: number, ending: Partial<RecordedRun>): ReportedRun {
-  const result: RecordedRun = {
-    nodes: [],
-    beganAtUs: null,
-    calls: [],
-    unsentRequests: 0,
-    events: [],
-    faults: [],
-    failure: null,
-    interrupted: false,
-    lagUs: 0,
-    fingerprint: "",
-    ...ending,
-  };
-  const costs = measureRun(result, demands.workload);
-  const judged = judgeRun(result, demands);
-  return { result, judged, costs, seed, runs: 1, realTime: null, difference: null };
 }

@@ -4,7 +4,7 @@ import { createProgressBar, createProgressLines, type ProgressBar } from "../../
 import type { Stream } from "../../base/shell.ts";
 import { count, grouped } from "../../base/words.ts";
 import { sizeText } from "../../tester/shrink/variant.ts";
-import type { TestPlan, TestWatcher } from "../../tester/test.ts";
+import type { TestPlan, TestWatcher } from "../../tester/test-plan.ts";
 
 /** The handlers that draw the progress. */
 export type TestProgress = Pick<ProgressBar, "clear"> &

@@ -20,7 +20,8 @@ import { testDocument } from "../../tester/report/document.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
 import { reportedText } from "../../tester/report/reported-text.ts";
 import { stageLine, testText } from "../../tester/report/text.ts";
-import { executeTest, type TestPlan, type TestWatcher } from "../../tester/test.ts";
+import { executeTest } from "../../tester/test.ts";
+import type { TestPlan, TestWatcher } from "../../tester/test-plan.ts";
 import { statusOf } from "../status.ts";
 import { showProgress } from "./progress.ts";
 

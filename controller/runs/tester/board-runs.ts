@@ -16,7 +16,7 @@ import { cablesToCut } from "../../experiment/feasibility/rehearse.ts";
 import { runOnBoards } from "../../tester/boards/board-run.ts";
 import { bundleNodeAgent } from "../../tester/boards/bundles.ts";
 import type { Shipment } from "../../tester/boards/protocol.ts";
-import type { ProgramOnBoards } from "../../tester/test.ts";
+import type { ProgramOnBoards } from "../../tester/test-plan.ts";
 import { startBench } from "../real-time.ts";
 import { faultsOfBench } from "./bench-faults.ts";
 

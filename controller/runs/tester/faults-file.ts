@@ -12,7 +12,7 @@ import { parseProgramExperiment } from "../../experiment/programs/program-experi
 import type { DrawnEntry } from "../../tester/plan/faults/kinds.ts";
 import type { ReportedRun } from "../../tester/report/figures.ts";
 import { variantOf } from "../../tester/shrink/variant.ts";
-import type { TestPlan } from "../../tester/test.ts";
+import type { TestPlan } from "../../tester/test-plan.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
 import { type RunFolder, runFiles } from "../run-folder.ts";
 import type { TestOptions } from "./test-options.ts";

@@ -10,7 +10,7 @@ import { nodeFaultKinds } from "../../tester/plan/faults/kinds.ts";
 import { benchOfNodes } from "../../tester/plan/find-bench.ts";
 import type { Workload } from "../../tester/plan/workloads/workload.ts";
 import { checkNodeNames } from "../../tester/programs/service-hosts.ts";
-import type { NodeProgramGiven, TestPlan } from "../../tester/test.ts";
+import type { NodeProgramGiven, TestPlan } from "../../tester/test-plan.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
 import { nodeNamesOf } from "./node-names.ts";
 import { workloadSettingsOf } from "./settings.ts";

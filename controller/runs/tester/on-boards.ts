@@ -22,7 +22,7 @@ import type { RealNodeBench } from "../../tester/plan/find-bench.ts";
 import { checkedWords, goSourceIn, isModule } from "../../tester/programs/find-program.ts";
 import { buildGo } from "../../tester/programs/go-build.ts";
 import { projectOf, tryInProcess } from "../../tester/programs/modules/function-file.ts";
-import type { ProgramOnBoards, TestPlan } from "../../tester/test.ts";
+import type { ProgramOnBoards, TestPlan } from "../../tester/test-plan.ts";
 import { requirePerson } from "../real-time.ts";
 import { faultsOfBench } from "./bench-faults.ts";
 import { type BoardBench, onBoards } from "./board-runs.ts";

@@ -7,7 +7,7 @@ import { type NodeBench, requireCables } from "../../tester/plan/find-bench.ts";
 import type { Workload } from "../../tester/plan/workloads/workload.ts";
 import { findCommand, goSourceIn, isModule } from "../../tester/programs/find-program.ts";
 import { courseRaftIn } from "../../tester/programs/mit/build.ts";
-import type { NodeProgramGiven, TestPlan } from "../../tester/test.ts";
+import type { NodeProgramGiven, TestPlan } from "../../tester/test-plan.ts";
 import type { ProgramWords } from "./on-boards.ts";
 import { nodesOf, settingsOf } from "./settings.ts";
 import { stagePlanOf } from "./stage.ts";

@@ -23,7 +23,8 @@ import { RunGuard, strongestGuarding } from "../../tester/programs/guard/run-gua
 import { commandInStage } from "../../tester/programs/mit/build.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import { settingsOfVariant, type Variant } from "../../tester/shrink/variant.ts";
-import { executeTest, type TestPlan } from "../../tester/test.ts";
+import { executeTest } from "../../tester/test.ts";
+import type { TestPlan } from "../../tester/test-plan.ts";
 import { isOfSocket } from "../../tester/verdict/socket-traffic.ts";
 import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
 import { Comparison, type Difference } from "../comparison.ts";

@@ -8,7 +8,7 @@ import { meshBench } from "../../tester/plan/node-bench.ts";
 import { stageNames } from "../../tester/plan/stage-names.ts";
 import type { RecordedRun } from "../../tester/run/result.ts";
 import type { StagePlan } from "../../tester/stages/stage-runs.ts";
-import type { NodeProgramGiven } from "../../tester/test.ts";
+import type { NodeProgramGiven } from "../../tester/test-plan.ts";
 import type { TestOptions } from "./test-options.ts";
 
 /** `undefined` without `--stage`, except for a Raft of MIT's course. @throws {UserError} for options that do not fit together */

@@ -2,7 +2,7 @@
 
 import { resolve } from "node:path";
 import type { Shell } from "../../base/shell.ts";
-import type { TestPlan } from "../../tester/test.ts";
+import type { TestPlan } from "../../tester/test-plan.ts";
 import { Secrets } from "../secrets/secrets.ts";
 import type { Project } from "../secrets/variables.ts";
 import type { TestInputs } from "./store.ts";
