@@ -3,15 +3,16 @@
 import { execFileSync } from "node:child_process";
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
-import { join } from "node:path";
+import { basename, dirname, join } from "node:path";
 import { afterAll, afterEach, beforeAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { startAdrift } from "../../base/adrift-process.fixture.ts";
 import { listen } from "../../base/ports.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 import { keysModel } from "../../runs/tester/model-runs.fixture.ts";
+import { preload } from "../../tester/programs/command.ts";
 import { isListening } from "../../tester/programs/local-ports.ts";
 
 const { folder, remove } = createTestShell();
@@ -173,6 +174,21 @@ describe("a failure that a refused connection may explain is unknown, and names 
   });
 });
 
+test("a launcher passes virtual time on, although the preload has another path in the node's copy", () => {
+  symlinkSync(dirname(preload), join(folder, "linked"), "junction");
+  const NODE_OPTIONS = `--require ${JSON.stringify(join(folder, "linked", basename(preload)))}`;
+  const rules = { kernelGuard: "on", journal: join(folder, "journal") };
+  mkdirSync(join(folder, "node_modules"));
+  write(
+    "node_modules/launcher.cjs",
+    'require("node:child_process").spawn("printenv", ["ADRIFT_REAL_TIME"], { stdio: "inherit" });',
+  );
+  const env = { ...process.env, NODE_OPTIONS, ADRIFT_GUARD: JSON.stringify(rules) };
+  expect(execFileSync(process.execPath, ["node_modules/launcher.cjs"], { cwd: folder, env, encoding: "utf8" })).toBe(
+    "",
+  );
+});
+
 describe.each([
   ["with", () => undefined],
   ["without", withoutKernelGuard],
@@ -289,14 +305,18 @@ print(*map(outcome, [
 describe("--outside", () => {
   const outside = "--outside DB --before-each true";
 
-  test("opens the way to its own server, and to no other", async () => {
-    vi.stubEnv("DB", `127.0.0.1:${own.tcp}`);
+  test.each([
+    ["postgres://", "ECONNREFUSED"],
+    ["kafka://", "reached"],
+  ])("with %s opens a way through its variable, and a direct connection is %s", async (scheme, direct) => {
+    vi.stubEnv("DB", `${scheme}127.0.0.1:${own.tcp}`);
     const before = `
-      const [host, port] = process.env.DB.split(":");
-      console.log(await outcome(net.connect(port, host)), await outcome(net.connect(${JSON.stringify(own.path)})));`;
+      const { hostname, port } = new URL(process.env.DB);
+      const targets = [[port, hostname], [${own.tcp}, hostname], [${JSON.stringify(own.path)}]];
+      console.log(...(await Promise.all(targets.map((target) => outcome(net.connect(...target))))));`;
     write("server.mjs", nodeServer(before));
     const { verdict } = await run(outside, "node server.mjs");
-    expect([verdict, lastLogLine()]).toEqual(["valid", "reached ENOENT"]);
+    expect([verdict, lastLogLine()]).toEqual(["valid", `reached ${direct} ENOENT`]);
   });
 
   test("on another machine needs --yes, before anything runs", async () => {

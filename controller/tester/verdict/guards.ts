@@ -13,19 +13,19 @@ import type { RecordedRun } from "../run/result.ts";
 const addressesShownMax = 4;
 
 /** The same judgement, or `unknown` with the ways on. */
-export function doubtGuards(judged: Judged, { refused = [], fileDoubt }: RecordedRun): Judged {
+export function doubtGuards(judged: Judged, { refused = [], fileDoubt, backing }: RecordedRun): Judged {
   const doubt =
     refused.length === 0
       ? fileDoubt
-      : `The cause may be that the nodes could not reach ${unnamed(refused)}. ${waysOn(refused)}`;
+      : `The cause may be that the nodes could not reach ${unnamed(refused)}. ${waysOn(refused, backing)}`;
   if (judged.verdict !== "invalid" || doubt === undefined) return judged;
   return { name: judged.name, verdict: "unknown", reason: `${judged.reason} ${doubt}`, calls: [] };
 }
 
 /** Names the refused addresses, unless a promise does. */
-export function refusalCaveats({ refused = [] }: RecordedRun, promises: readonly Judged[]): readonly string[] {
+export function refusalCaveats({ refused = [], backing }: RecordedRun, promises: readonly Judged[]): readonly string[] {
   if (refused.length === 0 || promises.some(({ reason }) => reason.includes(unnamed(refused)))) return [];
-  return [`The nodes could not reach ${unnamed(refused)}. ${waysOn(refused)}`];
+  return [`The nodes could not reach ${unnamed(refused)}. ${waysOn(refused, backing)}`];
 }
 
 function unnamed(addresses: readonly string[]): string {
@@ -34,10 +34,12 @@ function unnamed(addresses: readonly string[]): string {
   return `${listed(shown)}, which the command does not name`;
 }
 
-function waysOn(addresses: readonly string[]): string {
+function waysOn(addresses: readonly string[], backing: RecordedRun["backing"]): string {
+  const outside = backing?.outside ?? [];
+  const onlyWay = outside.length === 0 ? "" : `Only ${listed(outside)} may lead to the servers of --outside. `;
   const service = addresses.map(serviceAt).find((each) => each !== undefined);
   return (
-    `If the program needs a server, add --with ${service ?? "redis, zookeeper or kafka"}, or name a database for tests with ` +
+    `${onlyWay}If the program needs a server, add --with ${service ?? "redis, zookeeper or kafka"}, or name a database for tests with ` +
     "--outside VARIABLE and --before-each. If it only reports there, switch that off for the test."
   );
 }

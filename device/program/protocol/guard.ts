@@ -1,6 +1,6 @@
 /** What the guards of a program's connections and writes get from the bench, and what they record. Both sides import only types from here. */
 
-/** A server that the command names. `hosts` has its name and its addresses, or the path of its Unix socket. */
+/** A server that the command names, and that may send its own address. `hosts` has its name and its IP addresses. */
 export type NamedServer = { readonly hosts: readonly string[]; readonly port: number };
 
 /** The value of `ADRIFT_GUARD`. A program may also reach the servers that the nodes of its run have opened. */

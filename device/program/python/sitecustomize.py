@@ -78,7 +78,9 @@ def changed_by(event, args):
 def holds_no_data(path):
     """Whether a path is that of a device, of compiled modules, or of the cache of a tool such as pip."""
     names = path.split(os.sep)
-    return names[1] in ("dev", "proc") or "__pycache__" in names or ".cache" in names or path.startswith("\\\\.\\")
+    cache = os.path.realpath(os.environ.get("XDG_CACHE_HOME") or os.path.expanduser("~/.cache"))
+    is_cached = "__pycache__" in names or (path + os.sep).startswith(cache + os.sep)
+    return names[1] in ("dev", "proc") or is_cached or path.startswith("\\\\.\\")
 
 
 def keep_journal(layout):

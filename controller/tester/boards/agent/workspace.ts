@@ -168,7 +168,10 @@ export class Workspace {
   get #guard(): KernelGuard | null {
     const { guard, network } = this.#setup;
     if (guard?.rules.files === undefined || (this.unconfined === null && network?.kind !== "loopback")) return null;
-    const files = this.unconfined === null ? undefined : { ...guard.rules.files, ownFolders: [this.#home] };
+    const files =
+      this.unconfined === null
+        ? undefined
+        : { ...guard.rules.files, ownFolders: [...guard.rules.files.ownFolders, this.#home] };
     return { ...guard, rules: { ...guard.rules, files } };
   }
 

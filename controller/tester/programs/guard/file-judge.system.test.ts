@@ -6,6 +6,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { hashesIn, useTemporaryFolder } from "../../../../test/folders.fixture.ts";
+import { lacks } from "../../../../test/parts.fixture.ts";
 import { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { RunGuard, strongestGuarding } from "./run-guard.ts";
 
@@ -14,7 +15,7 @@ describe.runIf(process.platform === "linux")("a shell command", () => {
   const cleanup = new CleanupProcess();
   afterAll(() => cleanup.release());
   beforeAll(() => {
-    mkdirSync(join(users, "folder"));
+    for (const name of ["folder", ".cache"]) mkdirSync(join(users, name));
     writeFileSync(join(users, "file"), "the user's data");
     writeFileSync(join(own, "own"), "");
     symlinkSync(users, join(own, "linked"));
@@ -38,6 +39,7 @@ describe.runIf(process.platform === "linux")("a shell command", () => {
     ["echo x > dangling", "new"],
     ["cd linked; truncate -s 0 file", "file"],
     ["cp own linked/new", "new"],
+    ["echo x > linked/.cache/new", ".cache/new"],
     ["mv own linked/file", "file"],
     ["mv linked/file moved", "file"],
     ["rm -r linked/folder", "folder"],
@@ -48,7 +50,13 @@ describe.runIf(process.platform === "linux")("a shell command", () => {
     ["chmod 600 linked/file", "file"],
     ["touch -c linked/folder", "folder"],
   ])("`%s` is stopped, with the file's name", async (script, name) => {
-    expect((await run(script)).reason).toContain(`before it could change ${join(users, name)}, which`);
+    expect((await run(script)).reason).toContain(`before it could change ${join(users, name)}, of which`);
+  });
+
+  test.skipIf(lacks("git"))("may ask Git for the status of the user's repository, but not add to it", async () => {
+    spawnSync("sh", ["-c", "git init && git add file && touch -d yesterday file"], { cwd: users });
+    expect(await run("cd linked; git status")).toEqual({ status: 0, reason: undefined, errors: "" });
+    expect((await run("cd linked; git add file")).reason).toContain("index.lock");
   });
 
   test("goes on if it changes nothing of the user's", async () => {

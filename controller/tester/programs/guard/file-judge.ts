@@ -1,6 +1,6 @@
 /** Decides for the kernel's guard whether a call would change one of the user's files. */
 
-import { accessSync, constants, lstatSync, readlinkSync, realpathSync, type Stats } from "node:fs";
+import { accessSync, constants, lstatSync, readFileSync, readlinkSync, realpathSync, type Stats } from "node:fs";
 import { basename, dirname, join, relative, resolve, sep } from "node:path";
 import type { FileRules } from "../../../../device/program/protocol/guard.ts";
 import { isWithin, orElse } from "../../../base/file-system.ts";
@@ -12,7 +12,7 @@ const linksMax = 40;
 const kernelFile = /^\/(?:dev(?!\/shm\/)|proc|sys)\//;
 /** Where compilers, runtimes and package managers keep what they can make again. */
 const toolFolder =
-  /\/(?:__pycache__|\.cache|\.npm|corepack|\.?pnpm(?:-store)?|\.yarn\/berry|\.cargo|\.rustup|\.m2|\.gradle|\.dotnet|\.nuget|\.bun|go\/(?:pkg|telemetry)|\.?venv\/\.lock|hsperfdata_[^/]+)(?:\/|$)/;
+  /\/(?:__pycache__|\.npm|_npx|_cacache|corepack|\.pnpm-store|share\/pnpm|\.yarn\/berry|\.cargo|\.rustup|\.m2|\.gradle|\.dotnet|\.nuget|\.bun|go\/(?:pkg|telemetry)|\.?venv\/\.lock|hsperfdata_[^/]+)(?:\/|$)/;
 
 /** The first of the user's files that a call would change; `undefined` if there is none. */
 export function findUsersFile(call: HeldCall, rules: FileRules): string | undefined {
@@ -29,6 +29,12 @@ export function findUsersFile(call: HeldCall, rules: FileRules): string | undefi
     if (path !== null && !isOfTest(path, rules) && hasEffect(argument.change, path, mayCreate)) return path;
   }
   return undefined;
+}
+
+/** Whether a command of Git that only reads is about to refresh its index. It goes on if that fails. */
+export function isOptionalLock({ tid }: HeldCall, path: string): boolean {
+  const words = orElse(() => readFileSync(`/proc/${tid}/cmdline`, "utf8").split("\0"), []);
+  return /\/\.git\/(?:.+\/)?index\.lock$/.test(path) && words.some((word) => /^(?:status|describe|diff)$/.test(word));
 }
 
 /** `null` if its folder does not exist, so that the call fails by itself. */

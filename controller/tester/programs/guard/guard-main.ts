@@ -5,7 +5,7 @@ import { closeSync, constants as fileConstants, writeSync } from "node:fs";
 import { constants } from "node:os";
 import type { GuardNote, GuardRules } from "../../../../device/program/protocol/guard.ts";
 import { endWith } from "../process/wrapper.ts";
-import { findUsersFile } from "./file-judge.ts";
+import { findUsersFile, isOptionalLock } from "./file-judge.ts";
 import { CallFilter, type HeldCall, openUnheld } from "./seccomp.ts";
 import { SocketJudge } from "./socket-judge.ts";
 import { fileCalls, socketCalls } from "./system-calls.ts";
@@ -31,6 +31,7 @@ function judge(call: HeldCall): number {
     if (rules.files === undefined || call.name in socketCalls) return sockets.judge(call);
     const changed = findUsersFile(call, rules.files);
     if (changed === undefined || !filter.isHeld(call)) return 0;
+    if (isOptionalLock(call, changed)) return constants.errno.EACCES;
     // A program that catches the error would go on without its data.
     record({ changed });
     return process.exit(1);

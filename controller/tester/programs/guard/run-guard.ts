@@ -2,15 +2,15 @@
 
 import { randomUUID } from "node:crypto";
 import type { Socket } from "node:dgram";
-import { mkdtempSync, readFileSync, realpathSync, statSync } from "node:fs";
+import { mkdtempSync, readFileSync, statSync } from "node:fs";
 import { isIP } from "node:net";
-import { tmpdir } from "node:os";
+import { homedir, tmpdir } from "node:os";
 import { dirname, join } from "node:path";
 import type { FileLayout } from "../../../../device/program/protocol/files.ts";
 import type { FileRules, GuardNote, GuardRules, NamedServer } from "../../../../device/program/protocol/guard.ts";
 import type { Place } from "../../../../device/program/protocol/sockets.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
-import { orElse, removePath } from "../../../base/file-system.ts";
+import { orElse, realPath, removePath } from "../../../base/file-system.ts";
 import type { ProgramCommand } from "../command.ts";
 import { ownAddresses } from "../local-ports.ts";
 import { addressText } from "../outside/server-address.ts";
@@ -93,10 +93,10 @@ export class RunGuard {
   kernelGuardFor(reach: NodeReach, ownFolders: readonly string[] = []): KernelGuard | null {
     if (this.#guarding.kind !== "on") return null;
     const { file } = this.#guarding;
-    const real = (paths: readonly string[]): string[] =>
-      paths.flatMap((path) => orElse(() => [realpathSync(path)], []));
+    const real = (paths: readonly string[]): string[] => paths.map(realPath);
+    const cache = process.env["XDG_CACHE_HOME"] || join(homedir(), ".cache");
     const files: FileRules = {
-      ownFolders: real([this.#folder, ...ownFolders]),
+      ownFolders: real([this.#folder, cache, ...ownFolders]),
       temporaryFolders: real([tmpdir(), "/tmp", "/var/tmp", "/dev/shm"]),
       // The clock of files lags behind that of `Date`.
       sinceMs: statSync(file).mtimeMs,
@@ -153,13 +153,13 @@ export class RunGuard {
 
 function stopSentence(path: string): string {
   return (
-    `A node was stopped before it could change ${path}, which is not in its copy of the project. Keep the data in the project's ` +
-    "folder or in the directory ADRIFT_DATA, and build the program before the test."
+    `A node was stopped before it could change ${path}, of which it has no copy. Keep the data in the project's ` +
+    "folder, outside node_modules and .git, or in the directory ADRIFT_DATA, and build the program before the test."
   );
 }
 
 function isDnsName(host: string): boolean {
-  return isIP(host) === 0 && host !== "localhost" && !host.startsWith("/");
+  return isIP(host) === 0 && host !== "localhost";
 }
 
 /** A resolver also tries each name with the domains of `resolv.conf` behind it. */

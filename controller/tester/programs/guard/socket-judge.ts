@@ -13,7 +13,7 @@ import { internetSockets, namedSockets } from "../process/socket-table.ts";
 import { addressesOf, type InternetAddress, redirect } from "./call-arguments.ts";
 import { type CallFilter, type HeldCall, usesUdp } from "./seccomp.ts";
 
-const { addressText, classify, launcherSocket, namesHost } = sharedRules;
+const { addressText, classify, launcherSocket } = sharedRules;
 const { ECONNREFUSED, ENETUNREACH, ENOENT } = constants.errno;
 const allowed = 0;
 const dnsPort = 53;
@@ -76,7 +76,7 @@ export class SocketJudge {
     if (name === "bind") return this.#allow(path);
     if (resolverSocket.test(path) && this.#rules.nameServerPort !== undefined) return ENOENT;
     const real = orElse(() => realpathSync(path), path);
-    if (systemSocket.test(path) || launcherSocket.test(path) || namesHost(this.#rules, real)) return allowed;
+    if (systemSocket.test(path) || launcherSocket.test(path)) return allowed;
     // The table has each path as its server has spelled it, perhaps relative to a folder that is not known.
     const isSame = (bound: string): boolean =>
       bound.startsWith("/") ? orElse(() => realpathSync(bound), bound) === real : basename(bound) === basename(path);

@@ -5,6 +5,8 @@ import type { Endpoint } from "../../../bench/local/link.ts";
 /** The servers that a text names. */
 export type ServerAddress = {
   readonly servers: readonly Endpoint[];
+  /** Whether its clients may go on to addresses that a server sends, as those of a cluster do. */
+  readonly mayAdvertise: boolean;
   /** The same text, with another endpoint in place of each server. */
   withServers(others: readonly Endpoint[]): string;
 };
@@ -52,6 +54,7 @@ export function parseServerAddress(text: string, environment: NodeJS.ProcessEnv 
     .map((part) => parseUrl(part, environment));
   return {
     servers: parts.flatMap(({ servers }) => servers),
+    mayAdvertise: parts.length > 1 || parts.some(({ mayAdvertise }) => mayAdvertise),
     withServers(others) {
       const left = [...others];
       return parts.map((part) => part.withServers(left.splice(0, part.servers.length))).join();
@@ -84,7 +87,8 @@ function parseUrl(text: string, environment: NodeJS.ProcessEnv): ServerAddress {
       "has a host or a port in its query. Put them before the path, as in mysql://localhost:3306/db",
     );
   const servers = isPostgres ? postgresServers(hosts, rest, environment) : serversIn(hosts, usual);
-  return { servers, withServers: (others) => `${before}${others.map(addressText).join()}${kept}` };
+  const mayAdvertise = !isPostgres && (servers.length > 1 || /^(?:|kafka|mongodb)$/i.test(scheme));
+  return { servers, mayAdvertise, withServers: (others) => `${before}${others.map(addressText).join()}${kept}` };
 }
 
 function serversIn(hosts: string, usualPort: string | number | undefined): readonly Endpoint[] {
@@ -125,6 +129,7 @@ function parseKeywords(text: string, environment: NodeJS.ProcessEnv): ServerAddr
   const listed = (others: readonly Endpoint[], field: "host" | "port") => others.map((each) => each[field]).join();
   return {
     servers,
+    mayAdvertise: false,
     withServers: (others) =>
       [`${hostKey}=${listed(others, "host")}`, `port=${listed(others, "port")}`, ...kept].join(" "),
   };

@@ -1,9 +1,7 @@
 /** Finds the user's own servers in the environment. */
 
 import { lookup } from "node:dns/promises";
-import { realpathSync } from "node:fs";
 import type { NamedServer } from "../../../../device/program/protocol/guard.ts";
-import { orElse } from "../../../base/file-system.ts";
 import { UserError } from "../../../base/shell.ts";
 import { BadAddress, parseServerAddress, type ServerAddress } from "./server-address.ts";
 
@@ -31,12 +29,14 @@ export function readOutsideVariables(
   });
 }
 
-/** The servers with all addresses at which a program may find them. */
+/**
+ * The servers that a program may also reach without its forwarders, with all their addresses. Any other program that went there
+ * directly would have its address from elsewhere, such as `.env`, and so perhaps the name of another database too.
+ */
 export function namedServersOf(variables: readonly OutsideVariable[]): Promise<readonly NamedServer[]> {
-  const all = variables.flatMap(({ servers }) => servers);
+  const advertised = variables.flatMap(({ servers, mayAdvertise }) => (mayAdvertise ? servers : []));
   return Promise.all(
-    all.map(async ({ host, port, path }) => {
-      if (path !== undefined) return { hosts: [path, orElse(() => realpathSync(path), path)], port };
+    advertised.map(async ({ host, port }) => {
       const found = await lookup(host, { all: true }).catch(() => []);
       return { hosts: [host.toLowerCase(), ...found.map(({ address }) => address)], port };
     }),

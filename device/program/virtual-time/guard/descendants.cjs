@@ -6,7 +6,7 @@ const threads = require("node:worker_threads");
 const { intercept, nativeBinding } = require("../intercept.cjs");
 
 /** Taken before the program can change them. */
-const { ADRIFT_GUARD, ADRIFT_FILES } = process.env;
+const { ADRIFT_GUARD, ADRIFT_FILES, NODE_OPTIONS: ownOptions } = process.env;
 
 /** @param {string} preload The path of its file. */
 function guardDescendants(preload) {
@@ -14,7 +14,9 @@ function guardDescendants(preload) {
   const completed = (given) => {
     const { NODE_OPTIONS: options = "" } = given;
     const quoted = JSON.stringify(preload);
-    if (options.includes(quoted) && given["ADRIFT_GUARD"] === ADRIFT_GUARD) return given;
+    // The options of this process may name the preload by another path, as that in the node's copy of the project.
+    const hasPreload = options.includes(quoted) || options.includes(ownOptions || quoted);
+    if (hasPreload && given["ADRIFT_GUARD"] === ADRIFT_GUARD) return given;
     const own = { ADRIFT_GUARD, ADRIFT_REAL_TIME: "1", NODE_OPTIONS: `--require ${quoted} ${options}`.trim() };
     return { ...given, ...own, ...(ADRIFT_FILES !== undefined && { ADRIFT_FILES }) };
   };

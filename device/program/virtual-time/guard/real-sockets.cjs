@@ -26,7 +26,7 @@ function guardRealSockets(rules) {
   guardDestinations(rules, udp, destinations.udp);
   recordPorts(tcp, ["listen"]);
   recordPorts(udp, ["bind", "bind6"]);
-  guardUnixSockets(rules, defined(nativeBinding("pipe_wrap")).Pipe.prototype);
+  guardUnixSockets(defined(nativeBinding("pipe_wrap")).Pipe.prototype);
   guardLookups(rules, defined(nativeBinding("cares_wrap")));
 }
 
@@ -67,8 +67,8 @@ function recordPorts(prototype, methods) {
   }
 }
 
-/** @type {(rules: GuardRules, prototype: object) => void} */
-function guardUnixSockets(rules, prototype) {
+/** @param {object} prototype */
+function guardUnixSockets(prototype) {
   intercept(prototype, "bind", (bind, args) => {
     const status = bind(...args);
     if (status === 0) record({ served: pathAmong(args) });
@@ -76,7 +76,7 @@ function guardUnixSockets(rules, prototype) {
   });
   intercept(prototype, "connect", (connect, args) => {
     const path = pathAmong(args);
-    if (launcherSocket.test(path) || namesHost(rules, path) || isServed(path)) return connect(...args);
+    if (launcherSocket.test(path) || isServed(path)) return connect(...args);
     return refuseUnixSocket(path);
   });
 }

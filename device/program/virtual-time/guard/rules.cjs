@@ -25,7 +25,7 @@ function classify(rules, address, port) {
   return ports.includes(port) ? "named" : (redirects[port] ?? "local");
 }
 
-/** @type {(rules: GuardRules, host: string) => boolean} Whether the command names this host or Unix socket. */
+/** @type {(rules: GuardRules, host: string) => boolean} Whether the command names this host. */
 function namesHost({ servers }, host) {
   return servers.some(({ hosts }) => hosts.includes(host));
 }
