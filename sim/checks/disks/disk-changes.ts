@@ -45,7 +45,7 @@ export const diskChanges: readonly DiskChange[] = [
 ];
 
 /** The end of a sealed file's first line. */
-const label = / \d\n/;
+const label = / \d+\n/;
 
 function changeOwner({ files }: DiskCopy, random: Random): string {
   const { file, text, replace } = pickJson(files, random, ["boot", "segm"]);
