@@ -13,7 +13,8 @@ const { rules } = require("./journal.cjs");
 function guardConnections(preload, hasRealSockets) {
   if (rules === null) return;
   guardDescendants(preload);
-  if (hasRealSockets && rules.kernelGuard !== "on" && nativeBinding("uv") !== null)
+  // The permission model hides the handles, and a later version of Node may have others.
+  if (hasRealSockets && rules.kernelGuard !== "on" && nativeBinding("tcp_wrap")?.TCP !== undefined)
     require("./real-sockets.cjs").guardRealSockets(rules);
 }
 
