@@ -18,7 +18,7 @@ import type { JunitSuite } from "../experiment/report/junit.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../experiment/report/text.ts";
 import { Checker, type FileQuestion } from "../runs/checker/checker.ts";
 import { JunitFile } from "../runs/junit-file.ts";
-import { runFiles } from "../runs/run-folder.ts";
+import { runFiles } from "../runs/run-files.ts";
 import { statusOf } from "./status.ts";
 
 /** The options of `adrift check`. */

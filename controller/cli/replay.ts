@@ -11,7 +11,7 @@ import type { SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts"
 import type { Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
 import { repeatAndCompare } from "../runs/repeat.ts";
-import { runFiles } from "../runs/run-folder.ts";
+import { runFiles } from "../runs/run-files.ts";
 import { readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
 import { replaySchedule } from "./campaign/replay-schedule.ts";
 import { comparisonWord, differenceText } from "./replay-text.ts";

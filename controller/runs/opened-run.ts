@@ -26,7 +26,7 @@ import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
 import { completeEvents } from "./format-1.ts";
-import { runFiles } from "./run-folder.ts";
+import { runFiles } from "./run-files.ts";
 import { actionsOfStep } from "./step-actions.ts";
 import { noOutcome, parseLines, type StoredExperiment } from "./stored-run.ts";
 

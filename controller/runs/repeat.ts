@@ -7,7 +7,7 @@ import { Comparison, type Difference } from "./comparison.ts";
 import { isDrawnDifferently } from "./drawn-run.ts";
 import { findMutant } from "./mutant.ts";
 import { prepare } from "./prepare.ts";
-import { runFiles } from "./run-folder.ts";
+import { runFiles } from "./run-files.ts";
 import { simulateWithProgress } from "./simulated.ts";
 import type { StoredExperiment } from "./stored-run.ts";
 

@@ -7,7 +7,7 @@ import type { Shell } from "../base/shell.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { frameInReport } from "../experiment/report/page-frame.ts";
 import { readSingleFile, readWalkthroughFile } from "../page/single-file.ts";
-import { runFiles } from "./run-folder.ts";
+import { runFiles } from "./run-files.ts";
 import { readRunFolder, type StoredExperiment, type StoredTestRun } from "./stored-run.ts";
 import { storedWalkthroughOf } from "./tester/stored-walkthrough.ts";
 

@@ -29,24 +29,10 @@ import type { TextFile } from "../base/built-in.ts";
 import { orElse, removePath } from "../base/file-system.ts";
 import { replaceFile, unfinishedPath } from "../base/whole-file.ts";
 import { ignoreInGit } from "./git-ignore.ts";
+import { latestName, runFiles } from "./run-files.ts";
 import { placeholders } from "./secrets/placeholder.ts";
 import { Secrets } from "./secrets/secrets.ts";
-
-/** The files of a run's folder. */
-export const runFiles = {
-  bench: "bench.yaml",
-  experiment: "experiment.yaml",
-  record: "run.json",
-  history: "history.jsonl",
-  events: "events.jsonl",
-  verdict: "verdict.json",
-  report: "report.html",
-  requests: "requests.json",
-  logs: "logs.jsonl",
-  faults: "faults.yaml",
-  schedule: "schedule.json",
-  transcript: "transcript.txt",
-} as const;
+import { hideInYaml } from "./secrets/yaml.ts";
 
 /** What is known when a run begins. */
 export type RunBeginning = {
@@ -95,7 +81,7 @@ export class RunFolder {
 
   /** Adds a bench or an experiment. @throws the error of `node:fs` */
   addYaml(file: string, text: string): void {
-    this.#write(file, this.#secrets.hideInYaml(text));
+    this.#write(file, hideInYaml(text, this.#secrets));
   }
 
   /** Adds a file that a program has written, or appends to it. @throws the error of `node:fs` */
@@ -227,9 +213,6 @@ function createRunFolder(runs: string, name: string, startedAt: Date): string {
     }
   }
 }
-
-/** The name of the link to the latest run. */
-export const latestName = "latest";
 
 /** Points `latest` to this run, with a symbolic link or, where links are not allowed, a file with its name. */
 function pointToLatest(runs: string, path: string): void {

@@ -4,7 +4,8 @@ import type { Schedule } from "../../sim/hostile/steps.ts";
 import type { Transcript } from "../../sim/hostile/transcript.ts";
 import type { Shell } from "../base/shell.ts";
 import { renderScheduleReport } from "../experiment/report/schedule-html.ts";
-import { jsonText, runFiles } from "./run-folder.ts";
+import { runFiles } from "./run-files.ts";
+import { jsonText } from "./run-folder.ts";
 import { finishFolder, openFolder, originOf } from "./store.ts";
 
 /** A schedule, the seed that drew it, and the mutant that it runs. */

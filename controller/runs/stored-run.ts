@@ -13,7 +13,7 @@ import { orElse } from "../base/file-system.ts";
 import { adrift } from "../base/invocation.ts";
 import { UserError } from "../base/shell.ts";
 import type { RealRecord, RunRecord } from "../experiment/run-result.ts";
-import { latestName, runFiles } from "./run-folder.ts";
+import { latestName, runFiles } from "./run-files.ts";
 import { labels, recordSchema, scheduleSchema, type TestRunRecord } from "./schemas.ts";
 
 type Recorded = Readonly<Record<"path" | "history" | "events" | "verdict", string>>;

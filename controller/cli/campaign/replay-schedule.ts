@@ -6,7 +6,7 @@ import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
 import { Comparison } from "../../runs/comparison.ts";
 import { findMutant } from "../../runs/mutant.ts";
-import { runFiles } from "../../runs/run-folder.ts";
+import { runFiles } from "../../runs/run-files.ts";
 import type { StoredSchedule } from "../../runs/stored-run.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 

@@ -21,7 +21,7 @@ import { workloads } from "../../tester/plan/workloads/index.ts";
 import { answerProblem } from "../../tester/plan/workloads/workload.ts";
 import { bodyText } from "../../tester/verdict/body-text.ts";
 import { judgeWithLosses } from "../../tester/verdict/losses.ts";
-import { runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
 import { testVerdictSchema } from "../schemas.ts";
 import { Restorer } from "../secrets/restore.ts";
 import { Secrets } from "../secrets/secrets.ts";

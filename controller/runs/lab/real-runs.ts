@@ -4,7 +4,7 @@ import { readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { orElse } from "../../base/file-system.ts";
 import type { RealRun } from "../../course/labs/20-the-real-thing/real-servers.ts";
-import { runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
 import { testVerdictSchema } from "../schemas.ts";
 import { readJson, readRecord } from "../stored-run.ts";
 

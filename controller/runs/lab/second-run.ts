@@ -13,7 +13,7 @@ import type { Workspace } from "../../course/workspace.ts";
 import { concludeFromEvents } from "../../experiment/analysis/whole-run.ts";
 import { parseExperiment } from "../../experiment/experiment.ts";
 import type { RunEvent } from "../../experiment/run-result.ts";
-import { runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
 import { findRunFolder, parseLines, readRunFolder } from "../stored-run.ts";
 import { findRealRuns } from "./real-runs.ts";
 

@@ -8,6 +8,7 @@ import { commandText } from "../../base/command-text.ts";
 import { isHttpRequest } from "../../check/workloads/http-calls.ts";
 import { Restorer } from "./restore.ts";
 import { Secrets } from "./secrets.ts";
+import { hideInYaml } from "./yaml.ts";
 
 const secretsIn = (environment: NodeJS.ProcessEnv, ...commands: string[][]) =>
   new Secrets({ folders: [], environment, commands });
@@ -138,7 +139,7 @@ test("a binary file keeps its length", () => {
 
 test("an experiment still parses, and a bench loses the password in its comment", () => {
   const text = "program: [node, s.js, duration]\nduration: 1s # community: fake\n";
-  const hidden = secretsIn({ PW: "duration" }).hideInYaml(text);
+  const hidden = hideInYaml(text, secretsIn({ PW: "duration" }));
   expect(parse(hidden)).toEqual({ program: ["node", "s.js", "[secret:PW]"], duration: "1s" });
   expect(hidden).toContain("# community: ***");
 });

@@ -1,7 +1,6 @@
 /** Replaces the secrets in all that a test stores or prints with placeholders. Different texts stay different. */
 
 import { isUtf8 } from "node:buffer";
-import { isCollection, isScalar, parseDocument, visit } from "yaml";
 import { replaceCommandPasswords, replacePasswords } from "../../tester/programs/outside/passwords.ts";
 import { betweenPlaceholders, opening, placeholderOf, unnamed } from "./placeholder.ts";
 import { type Secret, secretOf, secretsOf } from "./rule.ts";
@@ -18,7 +17,6 @@ export const noSources: SecretSources = { folders: [], environment: {} };
 
 /** A command's own variable with such a value is a key, whatever its name. */
 const keyInCommand = /(?<=\b[A-Z][A-Z\d_]*=["']?)(?=[\w+-]*\d)(?=[\w+-]*[a-zA-Z])\w[\w+-]{19,}/g;
-const passwordInComment = /(?<=(?:^|\s)#.*\b(?:password|passphrase|community|secret|token)\s*[:=]\s*)[^\s"'[]+/gim;
 
 /** The secrets of one test. */
 export class Secrets {
@@ -68,26 +66,6 @@ export class Secrets {
       replacePasswords(text, ({ length }) => "*".repeat(length)),
       "latin1",
     );
-  }
-
-  /** An experiment or a bench. Only commands and prose can have secrets: all else must still parse. */
-  hideInYaml(text: string): string {
-    const document = parseDocument(text);
-    let hasChanged = false;
-    for (const field of ["program", "beforeEach", "description"]) {
-      const node = document.get(field, true);
-      if (!isScalar(node) && !isCollection(node)) continue;
-      visit(node, {
-        Scalar: (_key, scalar) => {
-          const hidden = typeof scalar.value === "string" ? this.hide(scalar.value, "foreign") : scalar.value;
-          hasChanged ||= hidden !== scalar.value;
-          scalar.value = hidden;
-        },
-      });
-    }
-    return (hasChanged ? document.toString({ lineWidth: 0 }) : text)
-      .replaceAll(/(?<=^|\s)#.*/gm, (comment) => this.hide(comment))
-      .replaceAll(passwordInComment, "***");
   }
 
   #add(secret: Secret): void {

@@ -9,7 +9,7 @@ import { readWalkthroughPage } from "../../page/walkthrough-site.ts";
 import { isDrawnDifferently } from "../drawn-run.ts";
 import { openedRunOf } from "../opened-run.ts";
 import { repeat } from "../repeat.ts";
-import { runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
 import { openedTestRunOf } from "../tester/opened-test-run.ts";
 import { storedWalkthroughOf } from "../tester/stored-walkthrough.ts";

@@ -14,7 +14,8 @@ import type { ReportedRun } from "../../tester/report/figures.ts";
 import { variantOf } from "../../tester/shrink/variant.ts";
 import type { TestPlan } from "../../tester/test-plan.ts";
 import { kindsTried } from "../../tester/verdict/faults.ts";
-import { type RunFolder, runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
+import type { RunFolder } from "../run-folder.ts";
 import type { TestOptions } from "./test-options.ts";
 
 type Test = Pick<TestPlan, "settings"> & { readonly words: readonly string[]; readonly options: Partial<TestOptions> };

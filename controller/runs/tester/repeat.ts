@@ -28,7 +28,7 @@ import type { TestPlan } from "../../tester/test-plan.ts";
 import { isOfSocket } from "../../tester/verdict/socket-traffic.ts";
 import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
 import { Comparison, type Difference } from "../comparison.ts";
-import { runFiles } from "../run-folder.ts";
+import { runFiles } from "../run-files.ts";
 import { requestScriptSchema, testVerdictSchema } from "../schemas.ts";
 import { variablesIn } from "../secrets/placeholder.ts";
 import { Restorer } from "../secrets/restore.ts";
