@@ -2,11 +2,11 @@
 
 import { spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { copyFileSync, existsSync, mkdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
 import { text } from "node:stream/consumers";
 import { fileURLToPath } from "node:url";
-import { afterAll, describe, expect, test, vi } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { commandText } from "../../base/command-text.ts";
 import { orElse } from "../../base/file-system.ts";
@@ -34,6 +34,13 @@ function write(name: string, content: string): string {
   const path = join(folder, name);
   mkdirSync(dirname(path), { recursive: true });
   writeFileSync(path, content, { mode: 0o755 });
+  return path;
+}
+
+/** A file that a submission may create, since it is new in the system's temporary folder. */
+function newMark(): string {
+  const path = `${folder}-mark`;
+  onTestFinished(() => rmSync(path, { force: true }));
   return path;
 }
 
@@ -133,13 +140,13 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
   });
 
   test("without a sandbox, a script runs no submission, whatever its input", async () => {
-    const mark = write("mark", "");
+    const mark = newMark();
     const learner = handIn("script", ["sh", "-c", 'echo ran >"$0"', mark]);
     const child = start([...withoutNamespaces, ...adrift, "lab", "--grade", learner]);
     child.stdin.end("y\n");
     const [err, [status]] = await Promise.all([text(child.stderr), once(child, "close")]);
     expect([status, err]).toEqual([64, expect.stringContaining("Nothing was graded. To continue anyway, add --yes.")]);
-    expect(readFileSync(mark, "utf8")).toBe("");
+    expect(existsSync(mark)).toBe(false);
   });
 
   test.each([
@@ -148,7 +155,7 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
     { keys: "\u0003", options: [], status: 64 },
     { keys: "n\n", options: ["--yes"], status: 1 },
   ])("without a sandbox, a terminal shows the remedy and asks first: %j", async ({ keys, options, status }) => {
-    const mark = write("mark", "");
+    const mark = newMark();
     const learner = handIn("asked", ["sh", "-c", 'echo ran >"$0"', mark]);
     const command = commandText([...adrift, "lab", ...options, "--grade", learner]);
     const child = start([...withoutNamespaces, "script", "-qec", `exec ${command}`, "/dev/null"]);
@@ -159,6 +166,6 @@ describe.skipIf(lacks("root", "unshare", "script"))("grading", () => {
     });
     expect(await once(child, "close")).toEqual([status, null]);
     expect(screen).toContain("sudo sysctl user.max_user_namespaces=");
-    expect(readFileSync(mark, "utf8")).toBe(status === 1 ? "ran\n" : "");
+    expect(existsSync(mark)).toBe(status === 1);
   });
 });

@@ -22,6 +22,7 @@ import { messagesIn, missingLineBreak } from "./line-break.ts";
 import { childOf, familyOf, ProcessMeter } from "./meter.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
+import { whyNotStarted } from "./wrapper.ts";
 
 /** What a process reports. */
 export type ProcessListener = {
@@ -127,13 +128,14 @@ export class Supervisor {
     this.#messages?.setEncoding("utf8").on("data", read);
     // The "exit" handler below reports that the process has exited.
     child.stdin?.on("error", () => undefined);
-    child.once("error", ({ message, code }: NodeJS.ErrnoException) =>
-      this.#fail(
-        new NodeFailure(`${name} could not be started: ${message}.`, [], { ending: { kind: "unstarted", code } }),
-      ),
-    );
+    child.once("error", ({ message, code }: NodeJS.ErrnoException) => this.#fail(startFailure(name, message, code)));
     child.once("exit", (code, signal) => {
-      const report = () => this.#fail(exitFailure(name, code, signal, command));
+      const report = (): void => {
+        const why = command.isUnderGuard === true ? whyNotStarted(code, this.#lastErrors.at(-1)) : null;
+        this.#fail(
+          why === null ? exitFailure(name, code, signal, command) : startFailure(name, why, why.split(" ").at(-1)),
+        );
+      };
       // Its last output may still be in the pipes.
       child.once("close", report);
       setTimeout(report, closeMsMax).unref();
@@ -306,6 +308,10 @@ function breakingLongLines(rewrite: (text: string) => string): Transform {
       done();
     },
   });
+}
+
+function startFailure(name: string, message: string, code: string | undefined): NodeFailure {
+  return new NodeFailure(`${name} could not be started: ${message}.`, [], { ending: { kind: "unstarted", code } });
 }
 
 function exitFailure(
