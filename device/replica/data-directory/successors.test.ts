@@ -136,6 +136,22 @@ test.each([
   expect([replacedAfter(board, claiming("pi-3", "alone")), board.replica.guard.stamp.stray]).toEqual([by, stray]);
 });
 
+test("given a member that has yet to see its quorum, then the only disk of another restore does not stop it", () => {
+  const board = startMemberOf(old);
+  const alone = claiming("pi-9", "alone");
+  expect([replacedAfter(board, alone), board.replica.guard.stamp.stray]).toEqual([undefined, undefined]);
+  expect([replacedAfter(board, stampOf("pi-2", old), alone), board.replica.guard.stamp.stray]).toEqual([
+    undefined,
+    "b",
+  ]);
+});
+
+test("given a member that has yielded to a stray disk, then it does not stop those that know better", () => {
+  const board = startMemberOf(old);
+  replacedAfter(board, stampOf("pi-2", old), claiming("pi-9", "alone"));
+  expect(replacedAfter(board, { ...stampOf("pi-3", old), ...report })).toBeUndefined();
+});
+
 test("given a restored board that is alone, then it waits for the old cluster's answer, and stops for good as a stray disk", () => {
   const board = startAlone(successor);
   board.replica.request(command, 0);

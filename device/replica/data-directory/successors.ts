@@ -91,7 +91,7 @@ export class Successors {
 
   /** Takes a stamp of this cluster that names a successor. */
   noteReport({ member, successor }: Stamp, isOlderCopy: boolean): void {
-    if (successor?.isFinal !== true) return;
+    if (successor?.isFinal !== true || successor.founding.id === this.#stray) return;
     if (this.#settings.memberRules.takesReportedSuccessor(isMember(this.#raft.configuration, member), isOlderCopy))
       this.successor ??= { board: successor.board, founding: successor.founding };
   }
@@ -102,7 +102,9 @@ export class Successors {
     if (founding === null || this.successor !== undefined) return;
     const { memberRules } = this.#settings;
     if (memberRules.replaces(founding, own)) {
-      const isHealthy = this.#stray === founding.id || this.#runsDespite(board);
+      // The other members may have a quorum, and call that disk a stray one. Both clusters would then stop.
+      if (claim === "alone" && !this.#hasQuorum && !this.#hasMissed(board)) return;
+      const isHealthy = this.#stray === founding.id || (!this.#isAlone && !this.#hasMissed(board));
       if (memberRules.yieldsTo(claim, isHealthy)) this.successor = { board, founding };
       else if (claim === "alone") this.#stray = founding.id;
     } else if (own !== null && this.claimOf(own) === "alone" && memberRules.replaces(own, founding)) {
@@ -134,13 +136,12 @@ export class Successors {
   }
 
   /**
-   * Whether this cluster is healthy, so that the one disk of `board` must not stop it. A restore onto that board has set its
-   * former data aside. So boards that return afterwards have not run with it, and yield.
+   * Whether `board` is a member with which this board has not run during this boot. A restore onto that board has set its former
+   * data aside, so boards that return afterwards have missed it, and yield.
    */
-  #runsDespite(board: BoardId): boolean {
+  #hasMissed(board: BoardId): boolean {
     const hasRunWithIt = board === this.#settings.board || this.#peers.has(board);
-    const isMissing = !hasRunWithIt && boardsOf(this.#raft.configuration).includes(board);
-    return this.#hasQuorum && !this.#isAlone && !isMissing;
+    return !hasRunWithIt && boardsOf(this.#raft.configuration).includes(board);
   }
 
   /** Whether only this board's own disk shows that its cluster is in use. */
