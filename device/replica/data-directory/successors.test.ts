@@ -133,22 +133,19 @@ test.each([
 ])("given a cluster that %s, and a restored pi-3 that is alone, then one of them stops", (_, peers, by, stray) => {
   const board = startMemberOf(old);
   replacedAfter(board, ...peers.map((peer) => stampOf(peer, old)));
+  if (peers.includes("pi-2")) follow(board, "pi-2", old);
   expect([replacedAfter(board, claiming("pi-3", "alone")), board.replica.guard.stamp.stray]).toEqual([by, stray]);
 });
 
-test("given a member that has yet to see its quorum, then the only disk of another restore does not stop it", () => {
+test("given a member that has seen its quorum but no leader yet, then it yields like those that start with it", () => {
   const board = startMemberOf(old);
-  const alone = claiming("pi-9", "alone");
-  expect([replacedAfter(board, alone), board.replica.guard.stamp.stray]).toEqual([undefined, undefined]);
-  expect([replacedAfter(board, stampOf("pi-2", old), alone), board.replica.guard.stamp.stray]).toEqual([
-    undefined,
-    "b",
-  ]);
+  expect(replacedAfter(board, stampOf("pi-2", old), claiming("pi-9", "alone"))).toBe("pi-9");
 });
 
 test("given a member that has yielded to a stray disk, then it does not stop those that know better", () => {
   const board = startMemberOf(old);
-  replacedAfter(board, stampOf("pi-2", old), claiming("pi-9", "alone"));
+  follow(board, "pi-2", old);
+  replacedAfter(board, claiming("pi-9", "alone"));
   expect(replacedAfter(board, { ...stampOf("pi-3", old), ...report })).toBeUndefined();
 });
 

@@ -42,6 +42,8 @@ export class Successors {
   #stray: string | undefined;
   /** Whether this board has had a client as the leader during this boot. */
   #hasServed = false;
+  /** Whether this board has known a leader during this boot. */
+  #hasHadLeader = false;
   /** Clients of the former cluster may arrive before that cluster's answer, so they prove nothing until then. */
   readonly #connectedByUs: number;
   /** The end of the wait for that answer; `null` until this board first sees the former cluster. */
@@ -82,6 +84,7 @@ export class Successors {
   /** Call with each current stamp of this cluster. */
   notePeer(board: BoardId, { member }: Stamp): void {
     this.#peers.set(board, { member, untilUs: this.#nowUs + runningUs });
+    this.#hasHadLeader ||= this.#raft.leader !== null;
   }
 
   gone(board: BoardId): void {
@@ -102,9 +105,7 @@ export class Successors {
     if (founding === null || this.successor !== undefined) return;
     const { memberRules } = this.#settings;
     if (memberRules.replaces(founding, own)) {
-      // The other members may have a quorum, and call that disk a stray one. Both clusters would then stop.
-      if (claim === "alone" && !this.#hasQuorum && !this.#hasMissed(board)) return;
-      const isHealthy = this.#stray === founding.id || (!this.#isAlone && !this.#hasMissed(board));
+      const isHealthy = this.#stray === founding.id || this.#runsDespite(board);
       if (memberRules.yieldsTo(claim, isHealthy)) this.successor = { board, founding };
       else if (claim === "alone") this.#stray = founding.id;
     } else if (own !== null && this.claimOf(own) === "alone" && memberRules.replaces(own, founding)) {
@@ -136,12 +137,15 @@ export class Successors {
   }
 
   /**
-   * Whether `board` is a member with which this board has not run during this boot. A restore onto that board has set its former
-   * data aside, so boards that return afterwards have missed it, and yield.
+   * Whether this cluster is healthy, so that the one disk of `board` must not stop it. A restore onto that board has set its
+   * former data aside. So boards that return afterwards have not run with it, and yield.
    */
-  #hasMissed(board: BoardId): boolean {
+  #runsDespite(board: BoardId): boolean {
     const hasRunWithIt = board === this.#settings.board || this.#peers.has(board);
-    return !hasRunWithIt && boardsOf(this.#raft.configuration).includes(board);
+    const isMissing = !hasRunWithIt && boardsOf(this.#raft.configuration).includes(board);
+    // Boards that start together see their quorum at different moments. If only some yielded, both clusters would stop.
+    const hasStarted = this.#hasHadLeader || this.#raft.leader !== null;
+    return hasStarted && this.#hasQuorum && !this.#isAlone && !isMissing;
   }
 
   /** Whether only this board's own disk shows that its cluster is in use. */
