@@ -1,7 +1,7 @@
-/** The releases of Adrift, built from the history of this checkout with its installed packages. */
+/** The releases of Adrift, built from the history of this checkout with the packages of their own lock files. */
 
 import { execFile, spawnSync } from "node:child_process";
-import { appendFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync, symlinkSync } from "node:fs";
+import { appendFileSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
@@ -10,7 +10,7 @@ import { build } from "esbuild";
 import type { RackOrigin } from "../../controller/bench/setup/deploy/rack-of-processes.fixture.ts";
 import type { BoardConfiguration } from "../../device/board/configuration/configuration.ts";
 import type { connect } from "../../device/mqtt/client.ts";
-import { isAfter, isSince, type ReleaseName, releases } from "./stored.fixture.ts";
+import { isSince, type ReleaseName, releases } from "./stored.fixture.ts";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 const run = promisify(execFile);
@@ -38,7 +38,7 @@ export class Release implements RackOrigin {
   static async build(name: ReleaseName): Promise<Release> {
     const folder = mkdtempSync(join(tmpdir(), `adrift-${name}-`));
     await run("sh", ["-c", 'git archive "$0" | tar -x -C "$1"', name, folder], { cwd: root });
-    linkPackages(name, folder);
+    await run("npm", ["ci", "--prefer-offline", "--ignore-scripts", "--no-audit"], { cwd: folder });
     await run(process.execPath, ["bundle.mjs"], { cwd: folder });
     // The latest release can have today's program, and `adrift deploy` skips a board that already runs it.
     appendFileSync(join(folder, "dist/board.mjs"), `// release ${name}\n`);
@@ -92,15 +92,5 @@ export class Release implements RackOrigin {
 
   remove(): void {
     rmSync(this.folder, { recursive: true, force: true });
-  }
-}
-
-/** Links each package by itself: every version keeps its own built programs in `node_modules/.cache`. */
-function linkPackages(release: ReleaseName, folder: string): void {
-  mkdirSync(join(folder, "node_modules"));
-  for (const name of readdirSync(join(root, "node_modules")).filter((each) => !each.startsWith("."))) {
-    // Releases up to 0.6.0 call functions that later builds of Lua have renamed.
-    const installed = name === "wasmoon-lua5.1" && !isAfter(release, "f32f27a2") ? "wasmoon-lua5.1-former" : name;
-    symlinkSync(join(root, "node_modules", installed), join(folder, "node_modules", name));
   }
 }
