@@ -15,12 +15,12 @@ import type { EmulatedBoard } from "../../controller/bench/qemu/emulated-board.t
 import { machineFiles } from "../../controller/bench/qemu/models.ts";
 import { openQemuBench } from "../../controller/bench/qemu/open.ts";
 import { writeEmulatedCard } from "../../controller/bench/setup/cards/emulated-card.ts";
-import { type NodeArchive, readNodeArchive } from "../../controller/bench/setup/cards/node-archive.ts";
 import { probeSystem } from "../../controller/bench/setup/doctor/system-probe.ts";
 import { judgeSystem } from "../../controller/bench/setup/doctor/systems.ts";
+import { type NodeArchive, readNodeArchive } from "../../controller/bench/setup/node/node-archive.ts";
 import { parseBench } from "../../hardware/bench.ts";
 
-const [version = "24"] = process.argv.slice(2);
+const [version = "26"] = process.argv.slice(2);
 const archive = await packNode();
 const faults = await bundle({ entryPoints: [ownModule("./faults-on-board", import.meta.url)] });
 const bench = await openQemuBench({
@@ -62,7 +62,7 @@ async function packNode(): Promise<NodeArchive> {
     XZ_OPT=-0 tar -cJf node.tar.xz "$name"`;
   try {
     execFileSync("sh", ["-ec", script, "sh", version], { cwd: folder });
-    return await readNodeArchive(join(folder, "node.tar.xz"), `Node ${version}`);
+    return await readNodeArchive(join(folder, "node.tar.xz"), `Node ${version}`, "linux-arm64");
   } finally {
     rmSync(folder, { recursive: true });
   }

@@ -11,8 +11,8 @@ import { wifiOffCommand } from "../../bench/rack/find-bypasses.ts";
 import type { AdoptionRequest } from "../../bench/setup/adopt/adopt.ts";
 import { dataPath } from "../../bench/setup/adopt/machines/installation.ts";
 import type { Machine } from "../../bench/setup/adopt/machines/machine.ts";
-import { nodeReleaseUrl } from "../../bench/setup/adopt/node-download.ts";
 import type { Adoption, Plan } from "../../bench/setup/adopt/plan/steps.ts";
+import { nodeReleaseUrl } from "../../bench/setup/node/node-download.ts";
 
 const installation = `On each machine:
   The service adrift is installed in /opt/adrift and /etc/adrift. It runs as the user adrift, and takes over the green LED.

@@ -10,13 +10,8 @@ import { builtCommand } from "../../base/command.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import type { Drive } from "../../bench/setup/cards/drives.ts";
 import { planFlash } from "../../bench/setup/cards/flash-plan.ts";
-import {
-  cloudInitFiles,
-  makeStockImage,
-  nodeArchive,
-  skipsCards,
-  textOn,
-} from "../../bench/setup/cards/stock-card.fixture.ts";
+import { cloudInitFiles, makeStockImage, skipsCards, textOn } from "../../bench/setup/cards/stock-card.fixture.ts";
+import { nodeArchive } from "../../bench/setup/node/node-archive.fixture.ts";
 
 const benchText = `name: lab
 boards:
@@ -60,7 +55,7 @@ function textIn(image: string, path: string): string | null {
 
 describe.skipIf(skipsCards)("adrift flash", () => {
   it("writes an image that becomes the board", async () => {
-    put("node.tar.gz", nodeArchive("node-v22.1.0-linux-arm64"));
+    put("node.tar.gz", nodeArchive("node-v26.1.0-linux-arm64"));
     const args = ["flash", "pi-1", "--image", "stock.img", "--out", "card.img", "--node", "node.tar.gz"];
     const { status, out, err } = await shell.adrift(args);
     expect({ status, err }).toEqual({ status: 0, err: "" });
@@ -227,7 +222,7 @@ describe.skipIf(skipsCards)("the drives of adrift flash", () => {
   function planUsed(files: Record<string, string>) {
     const path = join(realpathSync(shell.folder), "used.card");
     makeStockImage(path, files);
-    put("node.tar.gz", nodeArchive("node-v22.1.0-linux-arm64"));
+    put("node.tar.gz", nodeArchive("node-v26.1.0-linux-arm64"));
     const options = { bench: "bench.yaml", drive: [path], node: "node.tar.gz" };
     return planFlash(shell.folder, ["pi-2"], options, () => Promise.resolve([{ ...card, path }]));
   }

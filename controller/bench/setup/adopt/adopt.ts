@@ -8,7 +8,8 @@ import { dirname, resolve } from "node:path";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { UserError } from "../../../base/shell.ts";
-import { type NodeArchive, readNodeArchive } from "../cards/node-archive.ts";
+import { type NodeArchive, readNodeArchive } from "../node/node-archive.ts";
+import { downloadNode, nodeReleaseUrl } from "../node/node-download.ts";
 import { execute, installedMachines } from "./execute.ts";
 import { checkNetwork } from "./firewall.ts";
 import { hostNameWarnings } from "./host-names.ts";
@@ -16,7 +17,6 @@ import { type ConnectedMachine, type Installer, runInstaller } from "./install.t
 import { dataPath } from "./machines/installation.ts";
 import { inspect } from "./machines/machine.ts";
 import { type AskPassword, type Route, Session } from "./machines/session.ts";
-import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
 import { observeBootstrap, observeCluster, observeFolder } from "./observe.ts";
 import { refuse } from "./plan/obstacles.ts";
 import { type Permissions, planAdoption } from "./plan/plan.ts";

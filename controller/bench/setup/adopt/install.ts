@@ -12,7 +12,7 @@ import { findPrograms } from "../../local/programs.ts";
 import { boardCard } from "../cards/board-card.ts";
 import { adoptionFiles, readInstaller } from "../cards/board-files.ts";
 import type { BootstrapDecision } from "../cards/card-record.ts";
-import type { NodeArchive } from "../cards/node-archive.ts";
+import type { NodeArchive } from "../node/node-archive.ts";
 import { dataPath } from "./machines/installation.ts";
 import { afterInstaller, type Machine } from "./machines/machine.ts";
 import type { Session } from "./machines/session.ts";

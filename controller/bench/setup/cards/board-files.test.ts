@@ -17,7 +17,7 @@ const settings: CardSettings = {
   card,
   program: Buffer.from("program"),
   lua: Buffer.from("lua"),
-  node: { packing: "xz", content: Buffer.from("node") },
+  node: { version: "v26.1.0", packing: "xz", content: Buffer.from("node") },
   bootstraps: true,
   ssh: {
     hostKey: "private",

@@ -4,10 +4,10 @@ import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { UserError } from "../../../base/shell.ts";
+import type { NodeArchive } from "../node/node-archive.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
 import { changeSystem } from "./first-boot.ts";
-import type { NodeArchive } from "./node-archive.ts";
 import { type StockSystem, settingFiles, titles, userOf } from "./system.ts";
 
 /** What a card holds. */

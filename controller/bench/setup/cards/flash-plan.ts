@@ -11,6 +11,7 @@ import { realPath } from "../../../base/file-system.ts";
 import { findBench, unreadable } from "../../../base/named-files.ts";
 import { UserError } from "../../../base/shell.ts";
 import { capitalized } from "../../../base/words.ts";
+import { type NodeArchive, readNodeArchive } from "../node/node-archive.ts";
 import { checkAddresses } from "./addresses.ts";
 import { type BoardCard, boardCard } from "./board-card.ts";
 import { refuseWithoutNode } from "./board-files.ts";
@@ -19,7 +20,6 @@ import { refusalOf, signsOfDisk } from "./drive-checks.ts";
 import { type Drive, type DriveList, describeDrive, probeDrive } from "./drives.ts";
 import type { FormerBoard } from "./former-board.ts";
 import { type ImageFile, openImage } from "./image-file.ts";
-import { type NodeArchive, readNodeArchive } from "./node-archive.ts";
 import { checkOutFile } from "./out-file.ts";
 import type { StockSystem } from "./system.ts";
 import { runTool } from "./tools.ts";
@@ -247,7 +247,7 @@ function noSuchDrive(name: string, drives: readonly Drive[]): string {
 }
 
 async function readNode(folder: string, given: string): Promise<FlashPlan["node"]> {
-  return { ...(await readNodeArchive(resolve(folder, given), given)), name: basename(given) };
+  return { ...(await readNodeArchive(resolve(folder, given), given, "linux-arm64")), name: basename(given) };
 }
 
 /** Reads the given public key, or the default one if it exists. Rejects private keys. */

@@ -4,7 +4,6 @@ import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { gzipSync } from "node:zlib";
 import { lacks } from "../../../../test/parts.fixture.ts";
 
 export const bootStartBytes = 1 << 20;
@@ -65,17 +64,4 @@ function writePartition(view: DataView, index: number, type: number, start: numb
   view.setUint8(at + 4, type);
   view.setUint32(at + 8, start / 512, true);
   view.setUint32(at + 12, size / 512, true);
-}
-
-/** The beginning of an archive of Node: the entry of its folder, such as `node-v22.1.0-linux-arm64`. */
-export function nodeArchive(folder: string): Uint8Array {
-  const tar = Buffer.alloc(1_536);
-  tar.write(`${folder}/`);
-  tar.write("0000755\0", 100);
-  tar.write("00000000000\0", 124);
-  tar.write("        ", 148);
-  tar.write("5", 156);
-  const sum = tar.subarray(0, 512).reduce((total, byte) => total + byte, 0);
-  tar.write(`${sum.toString(8).padStart(6, "0")}\0 `, 148);
-  return gzipSync(tar);
 }

@@ -1,7 +1,7 @@
 /** Reads the state of a running machine, and changes nothing. */
 
 import { type AuthorityId, authorityIdOf } from "../../../keys/authority-id.ts";
-import { isNewEnough } from "../../cards/node-archive.ts";
+import { isNewEnough } from "../../node/node-archive.ts";
 import { askAll, dataPath, type Installation, readInstallation } from "./installation.ts";
 import type { Route, Session } from "./session.ts";
 

@@ -1,20 +1,25 @@
-/** The archive with Node for the boards, as nodejs.org packs it. Checked before it is put on cards. */
+/** The archive with Node for the boards, as nodejs.org packs it. Checked before any board gets it. */
 
 import { readFile, stat } from "node:fs/promises";
 import { messageOf } from "../../../../device/errors.ts";
 import { UserError } from "../../../base/shell.ts";
-import { runTool, ToolError } from "./tools.ts";
+import { runTool, ToolError } from "../cards/tools.ts";
 
 /** An archive with Node for Linux. */
-export type NodeArchive = { readonly packing: "xz" | "gz"; readonly content: Uint8Array };
+export type NodeArchive = {
+  /** As `node --version` prints it, such as `v26.3.1`. */
+  readonly version: string;
+  readonly packing: "xz" | "gz";
+  readonly content: Uint8Array;
+};
 
-/** The oldest Node that a board's program runs on. */
-const oldest = { major: 20, minor: 19 };
+/** The oldest Node that a board's program runs on. `hardware/image/node.sh` has the same number. */
+export const nodeMajor = 26;
 const archiveMebibytesMax = 128;
 
 /** Reads the archive. @throws {UserError} if it is missing, cut off, or something else. `name` is for messages. */
-export async function readNodeArchive(path: string, name: string, wanted = "linux-arm64"): Promise<NodeArchive> {
-  const whatToTake = `Take node-v26.…-${wanted}.tar.xz from https://nodejs.org/dist/latest-v26.x/.`;
+export async function readNodeArchive(path: string, name: string, wanted: string): Promise<NodeArchive> {
+  const whatToTake = `Take node-v${nodeMajor}.…-${wanted}.tar.xz from https://nodejs.org/dist/latest-v${nodeMajor}.x/.`;
   const content = await readWithinLimit(path).catch((error: unknown) => {
     throw new UserError(`${name} cannot be read: ${messageOf(error)}. ${whatToTake}`);
   });
@@ -24,22 +29,20 @@ export async function readNodeArchive(path: string, name: string, wanted = "linu
     if (!(error instanceof ToolError)) throw error;
     throw new UserError(`${name} is cut off or damaged (${error.message}). Download it again.`);
   });
-  const [, major, minor, platform] = /^(?:\.\/)?node-v(\d+)\.(\d+)\.\d+-([^/]+)\//.exec(listing) ?? [];
-  if (platform === undefined) throw new UserError(`${name} holds no Node. ${whatToTake}`);
-  const version = `${major}.${minor}`;
+  const [, version, platform] = /^node-(v\d+\.\d+\.\d+)-([\w-]+)\/bin\/node$/m.exec(listing) ?? [];
+  if (version === undefined) throw new UserError(`${name} holds no Node. ${whatToTake}`);
   if (platform !== wanted) {
     throw new UserError(`${name} is Node ${version} for ${platform}, but boards need ${wanted}. ${whatToTake}`);
   }
   if (!isNewEnough(version)) {
-    throw new UserError(`${name} is Node ${version}: too old for a board, which needs 20.19. ${whatToTake}`);
+    throw new UserError(`${name} is Node ${version}: too old for a board, which needs ${nodeMajor}. ${whatToTake}`);
   }
-  return { packing, content };
+  return { version, packing, content };
 }
 
-/** Whether a board's program runs on this version of Node, such as `v22.1.0` or `22.1`. */
+/** Whether a board's program runs on this version of Node, such as `v26.3.1`. */
 export function isNewEnough(version: string): boolean {
-  const [major = 0, minor = 0] = version.replace(/^v/, "").split(".").map(Number);
-  return major > oldest.major || (major === oldest.major && minor >= oldest.minor);
+  return Number.parseInt(version.replace(/^v/, ""), 10) >= nodeMajor;
 }
 
 async function readWithinLimit(path: string): Promise<Uint8Array> {

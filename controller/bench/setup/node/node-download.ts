@@ -5,8 +5,8 @@ import { messageOf } from "../../../../device/errors.ts";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { patient } from "../../../base/patience.ts";
-import type { NodeArchive } from "../cards/node-archive.ts";
 import { Progress } from "../members/progress.ts";
+import { type NodeArchive, nodeMajor } from "./node-archive.ts";
 
 /** How long the server may send nothing. */
 const silenceMsMax = 30_000;
@@ -18,7 +18,7 @@ export type Watch = { readonly log: (line: string) => void; readonly silenceMs?:
 /** The URL of the folder with the latest Node 26. node-gyp reads the same variable. */
 export function nodeReleaseUrl(): string {
   const mirror = process.env["NODEJS_ORG_MIRROR"] || "https://nodejs.org/dist";
-  return `${mirror.replace(/\/+$/, "")}/latest-v26.x/`;
+  return `${mirror.replace(/\/+$/, "")}/latest-v${nodeMajor}.x/`;
 }
 
 /** Downloads the archive for a platform, such as `linux-arm64`, and verifies its checksum. @throws {BenchFailure} */
@@ -27,17 +27,17 @@ export async function downloadNode(platform: string, releaseUrl: string, watch: 
   const ending = `-${platform}.tar.gz`;
   try {
     const sums = String(await download(`${releaseUrl}SHASUMS256.txt`, watch));
-    const entries = [...sums.matchAll(/^([0-9a-f]{64}) {2}(node-[\w.-]+)$/gm)];
-    const [, sum, name] = entries.find(([line]) => line.endsWith(ending)) ?? [];
-    if (name === undefined) throw new Error(`SHASUMS256.txt lists no archive for ${platform}`);
+    const entries = [...sums.matchAll(/^([0-9a-f]{64}) {2}(node-(v[\d.]+)-[\w.-]+)$/gm)];
+    const [, sum, name, version] = entries.find(([line]) => line.endsWith(ending)) ?? [];
+    if (version === undefined) throw new Error(`SHASUMS256.txt lists no archive for ${platform}`);
     const content = await download(`${releaseUrl}${name}`, watch);
     if (createHash("sha256").update(content).digest("hex") !== sum) throw new Error(`${name} has a wrong checksum`);
-    return { packing: "gz", content };
+    return { version, packing: "gz", content };
   } catch (error) {
     const reason = messageOf(error instanceof Error ? (error.cause ?? error) : error);
     throw new BenchFailure(
       printable(
-        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v26.…${ending} yourself, and add --node FILE.`,
+        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v${nodeMajor}.…${ending} yourself, and add --node FILE.`,
       ),
     );
   }
