@@ -16,12 +16,6 @@ const root = fileURLToPath(new URL("..", import.meta.url));
 const folder = resolve(process.argv[2] ?? root);
 const dist = join(folder, "dist");
 
-/** Folders in `dist` from which users' scripts copy files, and where these files are now. */
-const formerFolders = {
-  "docs/guide/own-node": "device/program/libraries",
-  "docs/guide/real-servers": "device/program/adapters",
-};
-
 rmSync(dist, { recursive: true, force: true });
 const compiler = join(root, "node_modules/typescript/lib/tsc.js");
 execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.build.json"), "--outDir", dist], {
@@ -30,9 +24,6 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
 removeUnusedDeclarations();
 for (const top of ["device", "hardware", "sim", "controller"]) {
   cpSync(join(root, top), join(dist, top), { recursive: true, filter: isReadAtRunTime });
-}
-for (const [former, current] of Object.entries(formerFolders)) {
-  cpSync(join(dist, current), join(dist, former), { recursive: true });
 }
 cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true, filter: isForUsers });
 copyProgramsOfQuestions();

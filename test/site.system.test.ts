@@ -4,12 +4,12 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
+import { API } from "typescript/sync";
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { addressOf, documentsIn, read, root } from "../site/documents.ts";
 import { apiFolder, entryPoints } from "../site/entry-points.ts";
 import { serveSite } from "../site/serve.ts";
 import { button, headline, lacksBrowser, launchBrowser, visit } from "./browser.fixture.ts";
-import { Types } from "./names/types.ts";
 import { barrierFinder } from "./page/barriers.ts";
 
 const folder = `${root}site/dist`;
@@ -119,27 +119,21 @@ test("the navigation leads to every document", () => {
 });
 
 describe("the reference of the entry points", () => {
-  let types: Types;
+  let project;
   beforeAll(() => {
-    types = new Types(root);
-    return () => types.close();
+    const compiler = new API({ cwd: root });
+    [project] = compiler.createSnapshot({ openProjects: [join(root, "scripts/tsconfig.build.json")] }).getProjects();
+    return () => compiler.close();
   });
 
   test.each(entryPoints)("$name is in the sidebar, and lists each export", ({ source, page }) => {
     expect(readFileSync(join(folder, "docs/index.html"), "utf8")).toContain(`href="${base}${addressOf(page)}"`);
-    const listed = read(page).match(/(?<=^### ~*)\w+/gm);
-    const exported = types
-      .exportsOf(source)
-      .members()
-      .map(([name]) => name.replace("type ", ""));
+    const listed = read(page).match(/(?<=^### )\w+/gm);
+    const { checker, program } = project;
+    const module = checker.getSymbolAtLocation(program.getSourceFile(join(root, source)));
+    const exported = checker.getExportsOfModule(module).map(({ name }) => name);
     expect(exported).not.toEqual([]);
     expect(exported.filter((name) => !listed?.includes(name))).toEqual([]);
-  });
-
-  test("former names are struck out", () => {
-    const struck = entryPoints.flatMap(({ page }) => read(page).match(/(?<=^#+ ~~)\w+/gm));
-    const former = ["tell", "overhear", "snapshotChunkBytes", "snapshotBytesMax", "promoteLearners", "lastHeardAt"];
-    expect(struck).toEqual(expect.arrayContaining(former));
   });
 });
 

@@ -5,7 +5,6 @@ import type { Replication } from "../../hardware/model.ts";
 import { mutantsFor } from "../../sim/mutants.ts";
 import { painter } from "../base/paint.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../base/shell.ts";
-import { withFormerLosses } from "../experiment/report/former-fields.ts";
 import { type CampaignListener, runCampaign } from "../runs/campaign/campaign.ts";
 import type { Campaign } from "../runs/campaign/results.ts";
 import { codeHash, mergeShards, partOf, type Shard, shardField } from "../runs/campaign/shards.ts";
@@ -107,7 +106,7 @@ function documentOf({ from, replication, totals, failures, strength, interrupted
     operationsByOutcome: totals.operations,
     faults: totals.faults,
     elections: totals.elections,
-    messages: { ...totals.messages, lostBecause: withFormerLosses(totals.messages.lostBecause) },
+    messages: totals.messages,
     situations: totals.situations,
     fingerprint: totals.fingerprint,
   };

@@ -2,10 +2,10 @@
 
 import type { Random } from "../../device/random.ts";
 import { defaultReplicaOptions } from "../../device/replica/options.ts";
-import type { CurrentOptions } from "../cluster/harness-settings.ts";
+import type { SimulateOptions } from "../cluster/harness-settings.ts";
 
 /** The options of `simulateMachine`. By default, its boards take a snapshot every 20 entries. */
-export type MachineOptions = Omit<CurrentOptions, "laws" | "workload">;
+export type MachineOptions = Omit<SimulateOptions, "laws" | "workload">;
 
 const optionNames = "bench boards wiring seed clients reads timeout raft replica network disk onEvent onMessage";
 

@@ -5,11 +5,11 @@ import type { KeyValueOperation } from "../../device/client/key-value-call.ts";
 import type { Json } from "../../device/json.ts";
 import type { Status } from "../../device/replica/host.ts";
 import { BreakableBench, ScenarioFailure } from "./harness-faults.ts";
-import { BenchWorld, currentOptions, type SimulateOptions } from "./harness-former.ts";
-import { type Duration, durationUs, worldSettings } from "./harness-settings.ts";
+import { type Duration, durationUs, type SimulateOptions, worldSettings } from "./harness-settings.ts";
 import { agree, areMembers, describe, isReady, type LoggedEntry, logOf } from "./harness-views.ts";
 import type { HistoryEvent } from "./history.ts";
 import type { SimBoard } from "./sim-board.ts";
+import { World } from "./world.ts";
 
 /** Creates a simulated bench and starts all its boards. */
 export function simulate(options: SimulateOptions = {}): SimulatedBench {
@@ -42,8 +42,8 @@ export class SimulatedBench extends BreakableBench {
 
   constructor(options: SimulateOptions) {
     const history: HistoryEvent[] = [];
-    const settings = worldSettings(currentOptions(options));
-    super(new BenchWorld({ ...settings, record: (event) => history.push(event) }), settings.seed);
+    const settings = worldSettings(options);
+    super(new World({ ...settings, record: (event) => history.push(event) }), settings.seed);
     this.history = history;
     this.world.powerOn();
   }

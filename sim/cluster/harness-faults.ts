@@ -3,8 +3,8 @@
 import { cablesToSplit } from "../../hardware/bench.ts";
 import { healPart } from "../checks/liveness.ts";
 import type { BrokerLosses, Noise } from "../network/network-types.ts";
-import type { BenchWorld } from "./harness-former.ts";
 import { type Duration, durationUs } from "./harness-settings.ts";
+import type { World } from "./world.ts";
 
 /** Message loss, duplication and delay beyond what TCP allows. A missing setting means none. */
 export type NoiseSettings = Partial<Noise>;
@@ -23,17 +23,14 @@ export class ScenarioFailure extends Error {
   }
 }
 
-/** Up to this number, the argument of `slowDisk` is a factor. As microseconds, it would not make a disk slow. */
-const slownessMax = 1_000;
-
 /** A bench with fault injection. A name that the bench does not have throws a `RangeError`. */
 export class BreakableBench {
   /** The simulated world, for access beyond these verbs. */
-  readonly world: BenchWorld;
+  readonly world: World;
   /** The seed of the run. */
   readonly seed: string | number;
 
-  constructor(world: BenchWorld, seed: string | number) {
+  constructor(world: World, seed: string | number) {
     this.world = world;
     this.seed = seed;
   }
@@ -202,11 +199,9 @@ export class BreakableBench {
     this.world.noteFault(`the disk of ${board} is full`, true);
   }
 
-  /** Delays each flush by `flush` until `healDisk`. A number from 1 to 1,000 is a factor instead. */
+  /** Delays each flush by `flush` until `healDisk`. */
   slowDisk(board: string, flush: Duration): void {
-    const { disk } = this.world.board(board);
-    if (typeof flush === "number" && flush >= 1 && flush <= slownessMax) disk.setSlowness(flush);
-    else disk.setWriteDelay(durationUs(flush));
+    this.world.board(board).disk.setWriteDelay(durationUs(flush));
     this.world.noteFault(`the disk of ${board} is slow`, true);
   }
 

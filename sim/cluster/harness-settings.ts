@@ -11,8 +11,8 @@ import type { WorldSettings } from "./world-settings.ts";
 /** A virtual duration: text such as `300ms`, `5s`, `2m`, or whole microseconds. */
 export type Duration = string | number;
 
-/** The options of `simulate` under their current names. */
-export type CurrentOptions = {
+/** Options for a simulated bench. All are optional. @interface */
+export type SimulateOptions = {
   /** A bench, or the text of a `bench.yaml`. Default: `boards` boards, connected according to `wiring`. */
   readonly bench?: Bench | string;
   /** The number of boards (pi-1, pi-2, ...) if no `bench` is given. Default: 5. */
@@ -49,7 +49,7 @@ export function durationUs(duration: Duration): number {
 }
 
 /** Converts options to the settings of a world. */
-export function worldSettings(options: CurrentOptions): WorldSettings {
+export function worldSettings(options: SimulateOptions): WorldSettings {
   const { network, disk, laws, onEvent, onMessage } = options;
   const bench = benchOf(options);
   return {
@@ -72,7 +72,7 @@ export function worldSettings(options: CurrentOptions): WorldSettings {
   };
 }
 
-function benchOf({ bench, boards = 5, wiring = "switch" }: CurrentOptions): Bench {
+function benchOf({ bench, boards = 5, wiring = "switch" }: SimulateOptions): Bench {
   if (typeof bench === "object") return bench;
   if (bench !== undefined) return parseBench(bench, "bench.yaml");
   return parseBench(wiring === "switch" ? `boards: ${boards}` : directWiring(boards), "bench.yaml");
@@ -94,7 +94,7 @@ function directWiring(count: number): string {
   ].join("\n");
 }
 
-function replicaOptions({ timing, quotaMegabytes }: Bench, { raft, replica }: CurrentOptions): ReplicaOptions {
+function replicaOptions({ timing, quotaMegabytes }: Bench, { raft, replica }: SimulateOptions): ReplicaOptions {
   return {
     ...defaultReplicaOptions,
     rejoinAfterDamage: true,

@@ -155,12 +155,6 @@ export class SimDisk {
     this.#writeDelayUs = delayUs;
   }
 
-  /** Sets the delay with which an average flush takes `factor` times as long. */
-  setSlowness(factor: number): void {
-    const [minUs, maxUs] = this.#timing.flushUs;
-    this.setWriteDelay(Math.round(((factor - 1) * (minUs + maxUs)) / 2));
-  }
-
   /** While full, the disk rejects writes; reads and removals still work. */
   setFull(full: boolean): void {
     this.#full = full;

@@ -180,5 +180,5 @@ test("no shared file of the simulator or the campaign imports a service's folder
   });
   // Like backups, the operator's scenarios have files of their own for the only service with data outside Raft's log.
   const ofEventLog = ["boards", "mutants", "producer"].map((part) => `operations/event-log-${part}.ts`);
-  expect(importers.sort()).toEqual(["cluster/harness-former.ts", ...ofEventLog]);
+  expect(importers.sort()).toEqual(ofEventLog);
 });

@@ -38,7 +38,7 @@ test.each([
   ["controller/benchmark/speed.ts", "controller/experiment/model.ts", "controller/benchmark may import only"],
   ["controller/base/words.ts", "controller/check/check.ts", "controller/base may import only"],
   ["controller/cli/main.ts", "controller/base/shell.fixture.ts", "may not import tests"],
-  ["sim/harness.ts", "test/names/tree.ts", "may not import tests"],
+  ["sim/harness.ts", "test/groups.ts", "may not import tests"],
   ["device/raft-two/raft.ts", "device/json.ts", "Add it to scripts/lint/modules.ts"],
 ])("%s may not import %s", (file, target, reason) => {
   expect(importProblem(file, target)).toContain(reason);

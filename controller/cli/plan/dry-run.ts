@@ -21,16 +21,14 @@ export function dryRun(shell: Shell, { experiment, bench }: Prepared, kind: Benc
     ...each,
     complaints: found.filter(({ fault }) => fault === each.fault).map(({ message }) => message),
   }));
-  const reserved = limitations(experiment, kind);
+  const limits = limitations(experiment, kind);
   if (json) {
     const document = {
       experiment: experiment.name,
       bench: bench.name,
       kind,
-      faults: faults.map((fault) => ({ ...fault, cases: fault.cases.map(withFormerName) })),
-      limitations: reserved,
-      // The former name of `limitations`.
-      reservations: reserved,
+      faults,
+      limitations: limits,
     };
     shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
   } else {
@@ -38,18 +36,10 @@ export function dryRun(shell: Shell, { experiment, bench }: Prepared, kind: Benc
     const options = { columns: shell.out.columns, paint: painter(shell.out.isColoured), rack };
     const title = `${experiment.name} on ${bench.name} (${kind}): dry run, nothing is cut.`;
     const lines = [options.paint("bold", title), ...faults.flatMap((fault) => faultLines(fault, options))];
-    for (const reservation of reserved) lines.push("", ...wrapped(reservation, options.columns));
+    for (const limit of limits) lines.push("", ...wrapped(limit, options.columns));
     shell.out.write(`${lines.join("\n")}\n`);
   }
   return found.length === 0 && faults.every(isPossible) ? exitStatus.done : exitStatus.failed;
-}
-
-/** Adds `partsSomebody`, the former name of `separatesBoards`. */
-function withFormerName({ boards, outcome }: RehearsedCase) {
-  return {
-    boards,
-    outcome: outcome.kind === "possible" ? { ...outcome, partsSomebody: outcome.separatesBoards } : outcome,
-  };
 }
 
 /** `complaints`: the reasons for which a run on this bench would be rejected. */

@@ -70,18 +70,6 @@ describe("adrift plan", () => {
     });
   });
 
-  it("given --json, then fields also have their former names", async () => {
-    const isolated = JSON.parse((await adrift(["plan", "--isolate", "pi-3", "--bench", "three-boards", "--json"])).out);
-    expect(isolated.hears).toEqual([
-      { listener: "pi-1", speakers: ["pi-2"] },
-      { listener: "pi-2", speakers: ["pi-1"] },
-      { listener: "pi-3", speakers: [] },
-    ]);
-    const dry = JSON.parse((await adrift(["run", "cut-leader", "--dry-run", "--json"])).out);
-    expect(dry.reservations).toEqual(dry.limitations);
-    expect(dry.faults[0].cases[0].outcome).toMatchObject({ separatesBoards: true, partsSomebody: true });
-  });
-
   it.each([
     ["nothing", [], /^Choose one: /],
     ["two things", ["pi-1", "--isolate", "pi-2"], /^Choose one: /],

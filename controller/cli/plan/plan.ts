@@ -9,7 +9,7 @@ import { type ExitStatus, exitStatus, type Shell, UserError } from "../../base/s
 import { capitalized } from "../../base/words.ts";
 import { completeGroups } from "../../bench/local/partition.ts";
 import { parseGroups, parseNames } from "../../experiment/file/target.ts";
-import { type Plan, plan, type Wish } from "../../experiment/planner/plan.ts";
+import { plan, type Wish } from "../../experiment/planner/plan.ts";
 import { planText } from "./plan-text.ts";
 
 /** The options of `adrift plan`. */
@@ -29,20 +29,12 @@ export function planCuts(shell: Shell, groups: readonly string[], options: PlanO
   const bench = parseBench(file.text, file.name);
   const wish = wishFrom(groups, options, bench);
   const planned = plan(wish, bench);
-  if (options.json === true)
-    shell.out.write(`${JSON.stringify({ bench: bench.name, wish, ...documentOf(planned) }, null, 2)}\n`);
+  if (options.json === true) shell.out.write(`${JSON.stringify({ bench: bench.name, wish, ...planned }, null, 2)}\n`);
   else
     shell.out.write(
       planText(wish, bench, planned, { columns: shell.out.columns, paint: painter(shell.out.isColoured) }),
     );
   return planned.kind === "possible" ? exitStatus.done : exitStatus.failed;
-}
-
-/** Adds `hears`, the former name of `connections`. */
-function documentOf(planned: Plan) {
-  if (planned.kind !== "possible") return planned;
-  const hears = planned.connections.map(({ receiver, senders }) => ({ listener: receiver, speakers: senders }));
-  return { ...planned, hears };
 }
 
 /** @throws {UserError} if there is not exactly one wish, or a name is not on the bench. */

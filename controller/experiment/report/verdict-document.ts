@@ -3,7 +3,6 @@
 import type { ConcludedRun } from "../analysis/conclude.ts";
 import { caveats } from "./caveats.ts";
 import { explanationOf } from "./explanation/explanation.ts";
-import { withFormerLosses } from "./former-fields.ts";
 import { hardwareUs } from "./hardware-table.ts";
 
 /**
@@ -31,7 +30,7 @@ export function verdictDocument(concluded: ConcludedRun) {
     faults: run.faults,
     cuts,
     ...(hasHardware ? { hardware: { tookUs: hardwareUs(waits), waits, failure } } : {}),
-    network: run.kind === "simulated" ? { ...run.network, lost: withFormerLosses(run.network.lost) } : null,
+    network: run.kind === "simulated" ? run.network : null,
     interrupted: run.interrupted,
   };
 }

@@ -1,4 +1,4 @@
-/** Configurations from programs that do not know the field `pinned`. */
+/** Configurations without `pinned`, as a host may write them or have them on its disk. */
 
 import * as core from "../index.ts";
 import type { Configuration, Entry } from "./types.ts";

@@ -1,7 +1,7 @@
-/** The options and rules of all releases. */
+/** The core's options, with those for whole snapshots. */
 
 import * as core from "../index.ts";
-import type { Configuration, Loose, Message, Unchecked } from "./types.ts";
+import type { Loose } from "./types.ts";
 
 /** The limits of whole snapshots. */
 export type ChunkOptions = {
@@ -39,19 +39,3 @@ export function checkOptions(options: RaftOptions): string | null {
     throw error;
   }
 }
-
-/** The set of rules that a core uses. Rules that are missing at run time are the correct ones. */
-export type Rules = Omit<core.Rules, "leaseUntil" | "mustBeDurableFirst" | "quorumGroups" | "snapshotConfiguration"> & {
-  leaseUntil(
-    roundStartedAt: core.TimeUs,
-    timeoutUs: core.DurationUs,
-    driftPpm: number,
-    answeredAt?: Unchecked,
-  ): core.TimeUs;
-  mustBeDurableFirst(message: Message): boolean;
-  quorumGroups(configuration: Configuration): readonly (readonly core.MemberId[])[];
-  snapshotConfiguration(atSnapshot: Configuration, initial: Configuration, latest?: Unchecked): Unchecked;
-};
-
-/** The correct rules. */
-export const rules: Rules = core.rules;

@@ -192,13 +192,11 @@ describe("the published core", () => {
     expect(cluster.hosts[2]?.state).toBe(cluster.leader()?.state);
   });
 
-  test("given a configuration without pinned, then members can change, and followers have lastHeardAt", () => {
+  test("given a configuration without pinned, then members can change", () => {
     const cluster = createCluster(WholeHost, 1);
     cluster.run(150);
     const raft = cluster.leader()?.raft;
     expect(raft?.changeMembers({ voters: initial.voters, learners: ["d"] }).ok).toBe(true);
-    const [follower] = raft?.followers() ?? [];
-    expect(follower?.lastHeardAt).toBeGreaterThan(cluster.now() - 100_000);
   });
 
   test("given an election that waits for a save, then the next deadline is still a time", () => {

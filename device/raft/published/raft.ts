@@ -8,12 +8,11 @@ import * as core from "../index.ts";
 import { ChunkReceiver, refusalsIn, withOffsets } from "./chunk-receiver.ts";
 import { ChunkSender } from "./chunk-sender.ts";
 import { completeConfiguration, completeEntry } from "./configuration.ts";
-import { defaultRaftOptions, type RaftOptions, type Rules } from "./options.ts";
+import { defaultRaftOptions, type RaftOptions } from "./options.ts";
 import type {
   Configuration,
   Effects,
   Entry,
-  FollowerStatus,
   Message,
   Snapshot,
   SnapshotPart,
@@ -29,7 +28,7 @@ export type RaftSettings = Omit<core.RaftSettings, "initial" | "log" | "options"
   readonly log: { readonly snapshot: Snapshot | null; readonly entries: readonly Entry[] };
   readonly options: RaftOptions;
   /** Default: the correct rules. */
-  readonly rules?: Rules;
+  readonly rules?: core.Rules;
 };
 
 /** Hides the type of the core's effects, since `Raft` returns one more kind of event. */
@@ -60,7 +59,7 @@ export class Raft extends Core {
       initial: completeConfiguration(settings.initial),
       log: { snapshot, entries: settings.log.entries.map(completeEntry) },
       options,
-      rules: { ...core.rules, ...settings.rules },
+      rules: settings.rules ?? core.rules,
     });
     this.#heartbeatUs = options.heartbeatUs;
     this.#pulls = options.replication === "pull";
@@ -80,11 +79,6 @@ export class Raft extends Core {
   override nextDeadline(): core.TimeUs {
     const deadline = super.nextDeadline();
     return Number.isFinite(deadline) ? deadline : this.#now + this.#heartbeatUs;
-  }
-
-  /** The leader's view of the other members; empty on other boards. */
-  override followers(): readonly FollowerStatus[] {
-    return super.followers().map((follower) => ({ ...follower, lastHeardAt: follower.lastContactAt }));
   }
 
   /** Handles a received message. It may be late, repeated or out of order, but its sender must be genuine. */

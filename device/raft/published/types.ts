@@ -1,9 +1,9 @@
-/** The core's types, widened so that programs of every release compile. */
+/** The core's types, widened for hosts with whole snapshots. */
 
 import type * as core from "../index.ts";
 
 /**
- * The type of a field that only some releases have. Their programs read it without a check, and the other programs build the
+ * The type of a field that only one kind of host uses. That kind reads it without a check, and the other kind builds the
  * object without it. No other type allows both.
  */
 export type Unchecked =
@@ -72,9 +72,3 @@ export type Effects = With<
     events: readonly RaftEvent[];
   }
 >;
-
-/** A leader's view of another member. */
-export type FollowerStatus = core.FollowerStatus & {
-  /** @deprecated Use `lastContactAt`. */
-  readonly lastHeardAt: core.TimeUs;
-};

@@ -1,1 +1,0 @@
-../../../device/program/libraries/adrift.go
