@@ -10,13 +10,14 @@ packages=(
   ssh sudo ethtool xz-utils curl ca-certificates libatomic1 mtools
 )
 
+# The mirror has Debian's Node, on which racks of release 0.7.0 run, and the library that "adrift deploy" installs for Node 26.
 build() {
   mkdir -p "$work/mirror"
   # shellcheck disable=SC2016
   unshare --mount mmdebstrap --variant=important --include="${packages[*]}" --dpkgopt=force-unsafe-io \
     --dpkgopt='path-exclude=/usr/share/doc/*' --dpkgopt='path-exclude=/usr/share/locale/*' \
     --customize-hook='chroot "$1" dpkg --purge ifupdown' \
-    --customize-hook='APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get install -yq --download-only -o Dir::Cache::Archives="$1/../mirror" nodejs' \
+    --customize-hook='APT_CONFIG=$MMDEBSTRAP_APT_CONFIG apt-get install -yq --download-only --reinstall -o Dir::Cache::Archives="$1/../mirror" nodejs libatomic1' \
     trixie "$work/root" http://deb.debian.org/debian
   (cd "$work/mirror" && index_packages >Packages)
 }
