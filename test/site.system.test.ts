@@ -4,7 +4,7 @@ import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import type { Browser, BrowserContextOptions, Page } from "playwright-core";
-import { API } from "typescript/sync";
+import { API, type Project } from "typescript/sync";
 import { afterEach, beforeAll, describe, expect, onTestFinished, test } from "vitest";
 import { addressOf, documentsIn, read, root } from "../site/documents.ts";
 import { apiFolder, entryPoints } from "../site/entry-points.ts";
@@ -119,7 +119,7 @@ test("the navigation leads to every document", () => {
 });
 
 describe("the reference of the entry points", () => {
-  let project;
+  let project: Project;
   beforeAll(() => {
     const compiler = new API({ cwd: root });
     [project] = compiler.createSnapshot({ openProjects: [join(root, "scripts/tsconfig.build.json")] }).getProjects();
