@@ -76,8 +76,6 @@ export class ClientRegistry {
 
   #accountOf(principal: Principal | null): ClientAccount {
     if (principal === null) return new ClientAccount();
-    const account = this.#accounts.get(principal.name) ?? new ClientAccount();
-    this.#accounts.set(principal.name, account);
-    return account;
+    return this.#accounts.getOrInsertComputed(principal.name, () => new ClientAccount());
   }
 }

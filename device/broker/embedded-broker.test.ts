@@ -53,6 +53,13 @@ describe("embedded broker: its own features", () => {
     await expect(second).rejects.toThrow(/another program uses it. Stop that program, or choose another port/);
   });
 
+  test("given a client of MQTT 5, then it is refused for its version", async () => {
+    const { port } = await start();
+    const options = { protocolVersion: 5, properties: { sessionExpiryInterval: 1_000 } } as const;
+
+    await expect(testClients.connect({ port, options })).rejects.toThrow(/protocol version/i);
+  });
+
   test("a board that subscribes gets this machine's time, or the controller's once that has set a board's", async () => {
     const { port } = await start();
     const topics = topicsOf("c");

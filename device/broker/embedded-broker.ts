@@ -9,9 +9,9 @@ import { type AddressInfo, createServer as createTcpServer, type Server, type So
 import type { Duplex } from "node:stream";
 import { createServer as createTlsServer, TLSSocket } from "node:tls";
 import { Aedes, type AedesPublishPacket, type Client } from "aedes";
+import { writeToStream } from "mqtt-packet";
 import { createWebSocketStream, WebSocketServer } from "ws";
 import { errorCode } from "../errors.ts";
-import { cacheLengthOf } from "../mqtt/length-cache.ts";
 import { parseTopic, topicsOf } from "../transport/topics.ts";
 import { decodeWithhold, encodeWithheld } from "../transport/withhold-codec.ts";
 import { BoundedStream } from "./bounded-stream.ts";
@@ -33,6 +33,8 @@ import { Withholding } from "./withholding.ts";
  */
 export async function startBroker(settings: BrokerSettings): Promise<InProcessBroker> {
   requireKeysUnlessLoopback(settings, settings.keys !== null);
+  // Otherwise the encoder of aedes caches all 65,536 two-byte numbers, which takes 6 MB.
+  writeToStream.cacheNumbers = false;
   const broker = new EmbeddedBroker(settings, await Aedes.createBroker(aedesOptions));
   try {
     return await broker.start();
@@ -190,9 +192,11 @@ class EmbeddedBroker {
     aedes.on("clientError", (client, error) => this.#log(`disconnected ${client.id}: ${error.message}`));
     aedes.on("connectionError", (_client, error) => this.#log(`rejected a client: ${error.message}`));
     aedes.on("keepaliveTimeout", (client) => this.#reset(client, "keep-alive timeout"));
-    // Without persistent sessions, a board that reconnects receives no outdated messages.
     aedes.preConnect = (_client, packet, callback) => {
+      // Without persistent sessions, a board that reconnects receives no outdated messages.
       packet.clean = true;
+      // The sessions, delayed wills and properties of MQTT 5 would escape the limits. aedes has no option to refuse it.
+      if (packet.protocolVersion === 5) Object.assign(packet, { protocolVersion: unknownVersion });
       callback(null, true);
     };
     aedes.authenticate = (client, _name, _password, callback) => {
@@ -215,7 +219,6 @@ class EmbeddedBroker {
     });
     aedes.authorizeForward = (client, packet) => {
       if (this.#isWithheld(packet.topic)) return null;
-      cacheLengthOf(packet.topic, packet.payload);
       const receiver = this.#clients.get(client);
       return receiver === undefined || this.#mayDeliver(receiver, packet.topic, packet.payload.length) ? packet : null;
     };
@@ -296,6 +299,9 @@ class EmbeddedBroker {
 
 /** CONNACK's return code "server unavailable" (MQTT 3.1.1, §3.2.2.3). */
 const serverUnavailable = 3;
+
+/** aedes answers it with "unacceptable protocol version", on which a client can fall back to MQTT 3.1.1. */
+const unknownVersion = 0;
 
 /** The common name; `""`, which has no permissions, if the certificate has none or several. */
 function certifiedName(socket: Socket): string {

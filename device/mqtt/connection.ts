@@ -14,11 +14,11 @@ import { randomBytes } from "node:crypto";
 import { connect as connectTcp, isIP, type Socket } from "node:net";
 import { connect as connectTls, createSecureContext, type PeerCertificate, type SecureContext } from "node:tls";
 import { type IClientOptions, MqttClient } from "mqtt";
+import { writeToStream } from "mqtt-packet";
 import { errorCode, messageOf } from "../errors.ts";
 import { printable } from "../printable.ts";
 import { hostIn, isResolving, sharedLookup } from "./host-names.ts";
 import type { Keys } from "./keys.ts";
-import { cacheLengthOf } from "./length-cache.ts";
 import { type Obstacle, ObstacleError } from "./obstacle.ts";
 import { foreignNameIn } from "./other-keys.ts";
 import { PingPatience } from "./ping-patience.ts";
@@ -119,6 +119,8 @@ export class Connection implements BrokerConnection {
       throw new RangeError(`${settings.url} requires keys: give keys, or a URL that starts with mqtt://.`);
     }
     this.#settings = settings;
+    // Like `writeCache` below, for our own copy of the encoder.
+    writeToStream.cacheNumbers = false;
     this.#client = new MqttClient((client) => this.#openSocket(client), this.#options());
     this.#client.on("connect", () => this.#onConnect());
     this.#client.on("close", () => this.#onClose());
@@ -145,8 +147,8 @@ export class Connection implements BrokerConnection {
   publish(topic: string, payload: string | Buffer, retain = false): Published {
     if (!this.isUp || this.#socket === null) return "notConnected";
     if (this.waitingBytes > waitingBytesMax) return "congested";
-    cacheLengthOf(topic, payload);
-    this.#client.publish(topic, payload, { qos: 0, retain });
+    // MQTT.js has mqtt-packet 9, which retains a slab of Node's buffer pool for each length of a packet: up to 1 GiB.
+    writeToStream({ cmd: "publish", topic, payload, qos: 0, dup: false, retain }, this.#socket);
     return "sent";
   }
 
