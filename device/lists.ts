@@ -18,13 +18,6 @@ export function hasSameItems<Item>(one: readonly Item[], other: readonly Item[])
   return one.length === other.length && one.every((item) => other.includes(item));
 }
 
-/** Groups items by a key, in their order. Node 20 lacks `Map.groupBy`. */
-export function groupBy<Item, Key>(items: Iterable<Item>, keyOf: (item: Item) => Key): Map<Key, Item[]> {
-  const groups = new Map<Key, Item[]>();
-  for (const item of items) appendTo(groups, keyOf(item), item);
-  return groups;
-}
-
 /** Appends an item to the list of a key, which is created if needed. */
 export function appendTo<Key, Item>(lists: Map<Key, Item[]>, key: Key, item: Item): void {
   const list = lists.get(key);

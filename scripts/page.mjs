@@ -96,7 +96,7 @@ export async function bundle(folder, entryPoints, options = {}) {
     charset: "utf8",
     platform: "browser",
     format: "iife",
-    target: ["chrome111", "firefox115", "safari16.4"],
+    target: ["chrome140", "firefox140", "safari18.4"],
     jsx: "automatic",
     jsxImportSource: "preact",
     write: false,

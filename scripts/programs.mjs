@@ -110,8 +110,7 @@ async function bundle(entry, outFile, { external = [], marks = "", define = {}, 
     metafile: true,
     platform: "node",
     format: "esm",
-    // Raspberry Pi OS has this version.
-    target: "node20.19",
+    target: "node26",
     minify: true,
     // MQTT.js loads it only in `connect()`, and boards open their sockets themselves.
     external: ["socks", ...external],

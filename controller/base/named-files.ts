@@ -2,7 +2,7 @@
 
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { FileTooLargeError, readTextFile } from "../../device/board/text-file.ts";
+import { readTextFile, TextFileError } from "../../device/board/text-file.ts";
 import { errorCode, messageOf } from "../../device/errors.ts";
 import { characterAdvice, findWord } from "../../device/spelling/words.ts";
 import { unknownName } from "../../hardware/suggestion.ts";
@@ -123,7 +123,7 @@ export function unwritable(given: string, error: unknown): unknown {
 
 /** The error for a file that cannot be read. */
 export function unreadable(given: string, error: unknown): UserError {
-  if (error instanceof FileTooLargeError) return new UserError(`${given}: ${error.reason}. Is it the right file?`);
+  if (error instanceof TextFileError) return new UserError(`${given}: ${error.reason}`);
   const code = errorCode(error);
   if (code !== "ENOENT")
     return new UserError(`${given}: ${code === "EISDIR" ? "that is a folder" : messageOf(error)}.`);

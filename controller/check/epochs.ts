@@ -6,7 +6,6 @@
  * other answers must be linearizable, and so must the answers of each single leader.
  */
 
-import { groupBy } from "../../device/lists.ts";
 import { count } from "../base/words.ts";
 import { type CheckOptions, judge, type Verdict } from "./check.ts";
 import { diagramOf } from "./explain.ts";
@@ -29,7 +28,7 @@ export type Epoch = {
 export function epochsOf(operations: readonly Operation[]): readonly Epoch[] | null {
   if (!operations.every(({ op, value }) => op === "read" || (op === "add" && Number(value) > 0))) return null;
   const answered = operations.filter(({ outcome }) => outcome === "ok");
-  const groups = [...groupBy(answered, ({ epoch }) => epoch)].sort(([one = 0], [other = 0]) => other - one);
+  const groups = [...Map.groupBy(answered, ({ epoch }) => epoch)].sort(([one = 0], [other = 0]) => other - one);
   const epochs: Epoch[] = [];
   for (const [number, answers] of groups) {
     const [first] = answers

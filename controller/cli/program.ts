@@ -2,7 +2,7 @@
 
 import { CommanderError } from "commander";
 import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
-import { FileTooLargeError } from "../../device/board/text-file.ts";
+import { TextFileError } from "../../device/board/text-file.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
 import { stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
@@ -39,7 +39,7 @@ export function explain(error: unknown, shell: Shell): ExitStatus {
 
 /** Wrong arguments or files, found by libraries that cannot import `UserError`. */
 function isLibraryError(error: unknown): error is Error {
-  return [BrokerError, DataFolderError, FileTooLargeError, HistoryError, KeysError, YamlFileError].some(
+  return [BrokerError, DataFolderError, TextFileError, HistoryError, KeysError, YamlFileError].some(
     (kind) => error instanceof kind,
   );
 }

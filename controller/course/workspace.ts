@@ -263,7 +263,6 @@ export class Workspace implements Desk {
   }
 }
 
-/** Not `cpSync`: in Node 22 for Windows, it crashes or copies nothing if a path has a letter such as "é". */
 function copyIfMissing(file: string, folder: string): void {
   const copy = join(folder, basename(file));
   if (lstatSync(copy, { throwIfNoEntry: false }) === undefined) copyFileSync(file, copy);

@@ -2,7 +2,6 @@
 
 import { joinBytes } from "../bytes.ts";
 import { objectOr } from "../json.ts";
-import { groupBy } from "../lists.ts";
 import { isTopic } from "../machine/groups/command.ts";
 import type { MachineHost } from "../machine/host.ts";
 import { readCheckpoint } from "../partitions/log/checkpoint.ts";
@@ -31,7 +30,7 @@ export function* readReplicas(
   const partitions = partitionsOf(machines);
   const all: Copy[] = [];
   for (const holder of holders) all.push(...(yield* surveyDisk(holder, partitions)));
-  const copies = groupBy(all, ({ log }) => log);
+  const copies = Map.groupBy(all, ({ log }) => log);
   const consumed = consumedOffsets(machines);
   const merged = new Map<string, MergedPartition<Copy>>();
   const losses: Loss[] = [];
@@ -60,7 +59,7 @@ function* surveyDisk(holder: Holder, partitions: readonly PlacedPartition[]): Ta
   const checkpoint = yield* readCheckpoint(disk, files);
   const owner = files.includes(ownerFile) ? yield* attempt(readOwner(disk)) : null;
   const diskId = owner?.ok ? owner.value[1] : undefined;
-  const filesByLog = groupBy(files, logOf);
+  const filesByLog = Map.groupBy(files, logOf);
   const copies: Copy[] = [];
   for (const { log, completeBoards } of partitions) {
     // The metadata may still describe the board's former disk.

@@ -2,7 +2,7 @@ import { existsSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { expect, it } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
-import { decodeText, FileTooLargeError, readTextFile } from "./text-file.ts";
+import { decodeText, readTextFile, skimTextFile, TextFileError } from "./text-file.ts";
 
 const text = "name: “Zoë” – 5 µs 🙂\r\n";
 
@@ -10,14 +10,16 @@ it.each([
   ["UTF-8", (written: string) => Buffer.from(written)],
   ["UTF-16, little-endian", (written: string) => Buffer.from(written, "utf16le")],
   ["UTF-16, big-endian", (written: string) => Buffer.from(written, "utf16le").swap16()],
-])("%s is decoded with and without a byte order mark", (_, encode) => {
-  expect(decodeText(encode(text))).toBe(text);
-  expect(decodeText(encode(`\ufeff${text}`))).toBe(text);
-  expect(decodeText(encode(""))).toBe("");
+])("%s is decoded by its byte order mark", (_, encode) => {
+  expect(decodeText(encode(`\ufeff${text}`), "a.yaml")).toBe(text);
+  expect(decodeText(encode(""), "a.yaml")).toBe("");
 });
 
-it("bytes that are not UTF-8 are decoded as Windows-1252", () => {
-  expect(decodeText(Buffer.from("\x93Zo\xeb\x94\xa0\x96", "latin1"))).toBe("“Zoë”\u00a0–");
+it("a file in Windows-1252 is refused with its line, but can be searched", () => {
+  const path = join(temporaryFolder(), "ansi.yaml");
+  writeFileSync(path, "boards: 3\r\nname: Zoë\r\n", "latin1");
+  expect(() => readTextFile(path)).toThrow(`${path}: line 2 is not valid UTF-8. Save the file as UTF-8.`);
+  expect(skimTextFile(path)).toBe("boards: 3\r\nname: Zo\ufffd\r\n");
 });
 
 it("a file is read up to its limit, and refused above it", () => {
@@ -28,5 +30,5 @@ it("a file is read up to its limit, and refused above it", () => {
 });
 
 it.runIf(existsSync("/dev/zero"))("a device without an end is refused", () => {
-  expect(() => readTextFile("/dev/zero")).toThrow(FileTooLargeError);
+  expect(() => readTextFile("/dev/zero")).toThrow(TextFileError);
 });

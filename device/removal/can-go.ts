@@ -1,6 +1,5 @@
 /** The answer to "can these boards go?", for Raft's log and for all partitions. */
 
-import { groupBy } from "../lists.ts";
 import { type Copies, copiesAfterMoves, copiesOn, type Metadata } from "./event-log-copies.ts";
 import { type RemovalRules, removalRules } from "./rules.ts";
 
@@ -65,7 +64,7 @@ export function forecast(cluster: ClusterState, added: readonly string[], remove
 /** How many boards may be lost for good, whichever they are. */
 export function failuresSurvived({ spareVoters, partitions }: Margins): Tolerance {
   const weak = partitions.filter(({ copies }) => copies <= Math.max(0, spareVoters));
-  const weakTopics = [...groupBy(weak, ({ topic }) => topic)].map(([topic, own]): WeakTopic => {
+  const weakTopics = [...Map.groupBy(weak, ({ topic }) => topic)].map(([topic, own]): WeakTopic => {
     const copies = Math.min(...own.map((each) => each.copies));
     return {
       topic,

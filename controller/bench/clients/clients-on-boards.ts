@@ -1,7 +1,6 @@
 /** The clients of a run on a rack, each in an agent on its board, as the controller sees them. */
 
 import { randomBytes } from "node:crypto";
-import { groupBy } from "../../../device/lists.ts";
 import type { HistoryEvent } from "../../../sim/cluster/history.ts";
 import { BenchFailure, type ExperimentBench, type ExperimentWorkload, type Sites } from "../../base/bench.ts";
 import { bundleAgent, ownModule } from "../../base/child/bundle.ts";
@@ -74,7 +73,7 @@ export class ClientsOnBoards {
   private constructor(sites: Sites, identities: readonly ClientIdentity[], records: ClientRecords) {
     this.#sites = sites;
     this.#records = records;
-    this.#boards = [...groupBy(identities, ({ board }) => board)].map(([board, clients]) => {
+    this.#boards = [...Map.groupBy(identities, ({ board }) => board)].map(([board, clients]) => {
       const agent = new RemoteAgent({
         board,
         what: "the clients",

@@ -1,7 +1,6 @@
 /** Collects what `canGo` needs from a running cluster, and puts its answers into words. */
 
 import { noMachine } from "../../../device/error-marks.ts";
-import { groupBy } from "../../../device/lists.ts";
 import {
   type ClusterState,
   canGo,
@@ -72,7 +71,7 @@ export function withSharedBrokers(tolerance: Tolerance, voters: readonly string[
 export function toleranceText({ failures, weakTopics, sharedBrokers }: BenchTolerance): string {
   const weakestFirst = weakTopics.toSorted((one, other) => one.copies - other.copies);
   const reasons = Array.from(
-    groupBy(weakestFirst, ({ copies }) => copies),
+    Map.groupBy(weakestFirst, ({ copies }) => copies),
     ([copies, topics]) => {
       const names = listed(topics.map(({ topic }) => topic));
       const subject = topics.length === 1 ? `topic ${names} has` : `topics ${names} have`;
@@ -91,7 +90,7 @@ const numbersMax = 8;
 /** `topic orders (partitions 0 and 3) and topic mail (20 partitions)` */
 export function partitionsText(partitions: readonly { readonly topic: string; readonly partition: number }[]): string {
   const topics = Array.from(
-    groupBy(partitions, ({ topic }) => topic),
+    Map.groupBy(partitions, ({ topic }) => topic),
     ([topic, own]) => {
       if (own.length > numbersMax) return `topic ${topic} (${count(own.length, "partition")})`;
       const numbers = listed(own.map(({ partition }) => String(partition)));

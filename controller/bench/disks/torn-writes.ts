@@ -5,7 +5,6 @@ import { closeSync, ftruncateSync, openSync, readFileSync, writeSync } from "nod
 import { relative } from "node:path";
 import { promisify } from "node:util";
 import { errorCode } from "../../../device/errors.ts";
-import { groupBy } from "../../../device/lists.ts";
 import type { Random } from "../../../device/random.ts";
 import { sectorBytes } from "../../../sim/kernel/tears.ts";
 import { entriesIn, type FolderEntry, readBytes } from "../../base/file-system.ts";
@@ -130,7 +129,7 @@ function drawSurvivors(
 function store({ sectors, size, text }: Survivors, written: string, flushed: string): string {
   const file = openSync(flushed, "r+");
   try {
-    for (const group of groupBy(sectors, (at) => Math.floor(at / chunkBytes)).values()) {
+    for (const group of Map.groupBy(sectors, (at) => Math.floor(at / chunkBytes)).values()) {
       const [from = 0] = group;
       const after = readBytes(written, from, Math.min((group.at(-1) ?? from) + sectorBytes, size) - from);
       const mixed = Buffer.concat([readBytes(flushed, from, after.length)], after.length);

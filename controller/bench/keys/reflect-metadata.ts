@@ -7,9 +7,7 @@ type Metadata = Map<unknown, unknown>;
 const metadataOf = new WeakMap<object, Metadata>();
 
 function defineMetadata(key: unknown, value: unknown, target: object): void {
-  const metadata: Metadata = metadataOf.get(target) ?? new Map();
-  metadata.set(key, value);
-  metadataOf.set(target, metadata);
+  metadataOf.getOrInsert(target, new Map()).set(key, value);
 }
 
 function getOwnMetadata(key: unknown, target: object): unknown {

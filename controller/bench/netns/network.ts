@@ -109,10 +109,7 @@ export class Network {
   }
 
   #reasonsOf({ node, interface: name }: PlannedEnd): Set<DownReason> {
-    const key = `${node} ${name}`;
-    const reasons = this.#reasons.get(key) ?? new Set();
-    this.#reasons.set(key, reasons);
-    return reasons;
+    return this.#reasons.getOrInsert(`${node} ${name}`, new Set());
   }
 
   #endsOf(node: NodeName): readonly PlannedEnd[] {

@@ -1,6 +1,6 @@
 /** Turns the bytes of a history file into text and lines, piece by piece: a file may be larger than the longest string. */
 
-import { encodingOf } from "../../../device/board/text-file.ts";
+import { declaredEncoding } from "../../../device/board/text-file.ts";
 import { HistoryError } from "./history.ts";
 
 /** The bytes of a file. */
@@ -20,7 +20,7 @@ export async function* textsOf(pieces: Pieces, place: string): AsyncGenerator<st
   let line = 1;
   let endedWithReturn = false;
   for await (const piece of withWholeBeginning(pieces)) {
-    decoder ??= new TextDecoder(encodingOf(piece), { fatal: true });
+    decoder ??= new TextDecoder(declaredEncoding(piece), { fatal: true });
     const raw = decoded(decoder, piece, place, line);
     if (raw === "") continue;
     const text = (endedWithReturn && raw.startsWith("\n") ? raw.slice(1) : raw).replaceAll(/\r\n?/g, "\n");

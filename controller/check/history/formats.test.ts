@@ -54,7 +54,7 @@ describe("Jepsen's formats", () => {
   it.each(samples)("%s as %s has the same operations in each encoding", async (format, _, text) => {
     const windows = `\ufeff${text.replaceAll("\n", "\r\n")}`;
     const files = [text, windows, text.replaceAll("\n", "\r")].map((each) => Buffer.from(each));
-    for (const bytes of [...files, Buffer.from(windows, "utf16le"), Buffer.from(text, "utf16le").swap16()]) {
+    for (const bytes of [...files, Buffer.from(windows, "utf16le"), Buffer.from(windows, "utf16le").swap16()]) {
       expect(await readAnyHistory(piecesOf(bytes, 1), "history")).toMatchObject({ format, history: { operations } });
     }
   });

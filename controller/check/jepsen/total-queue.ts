@@ -1,6 +1,5 @@
 /** Jepsen's model `total-queue`: what goes in must come out, in any order and at least once. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { count } from "../../base/words.ts";
 import { show } from "../history/history.ts";
 import { identityOf } from "../workloads/sets.ts";
@@ -70,7 +69,7 @@ function traceQueue(operations: readonly JepsenOperation[]): { tallies: Tally[];
   const other = operations.find((each) => !isKnown(each));
   if (other) throw new OperationError(other, 'the function must be "enqueue", "dequeue" or "drain" in this model');
   const enqueues = operations.filter(({ f }) => f === "enqueue");
-  const attempts = groupBy(enqueues, ({ value }) => identityOf(value));
+  const attempts = Map.groupBy(enqueues, ({ value }) => identityOf(value));
   const taken = new Map<unknown, number>();
   const unexpected: Unexpected[] = [];
   for (const taker of operations.filter(({ f, outcome }) => f !== "enqueue" && outcome === "ok")) {

@@ -1,7 +1,6 @@
 /** Checks the operations of a Jepsen history against a model, key by key. */
 
 import type { Json } from "../../../device/json.ts";
-import { groupBy } from "../../../device/lists.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import { capitalized, grouped } from "../../base/words.ts";
 import { barsOf, countOf } from "../explain.ts";
@@ -13,7 +12,7 @@ import type { CountedFinding, Finding, Model, ModelOptions } from "./model.ts";
 
 /** The finding on a history, with the model's figures. */
 export function checkKeys(operations: readonly JepsenOperation[], model: Model, options: ModelOptions): CountedFinding {
-  const keys = groupBy(operations, ({ key }) => key);
+  const keys = Map.groupBy(operations, ({ key }) => key);
   const finding = decide(keys, model, options);
   const figures = model.figuresOf?.([...keys.values()]);
   if (figures === undefined) return finding;

@@ -8,7 +8,6 @@
  * any order, sorting by that line finds one.
  */
 
-import { groupBy } from "../../../device/lists.ts";
 import { foundBy, leftBy } from "./actions.ts";
 import { isCertain, type Plan, type Step } from "./plan.ts";
 import type { Outcome } from "./search.ts";
@@ -31,7 +30,7 @@ export function decideUnique(plan: Plan): Outcome | null {
     }
   }
   const needed = plan.steps.filter((step) => isCertain(step) || sources.has(step));
-  const finders = groupBy(needed, ({ action }) => foundBy(action));
+  const finders = Map.groupBy(needed, ({ action }) => foundBy(action));
   const blocks = (finders.get(null) ?? []).map((setter) => {
     const steps = continued([setter], leftBy(setter.action), finders);
     return { steps, line: lineOf(steps) };

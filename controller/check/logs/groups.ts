@@ -1,6 +1,5 @@
 /** Checks the polls and commits of consumer groups. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { showName } from "../history/history.ts";
 import { commitIn, type Member, pollIn } from "../history/log-operations.ts";
 import type { Operation } from "../history/operations.ts";
@@ -40,7 +39,7 @@ export function countRedelivered({ operations }: Fates): number {
 }
 
 function actsByGroup(operations: readonly Operation[]): readonly (readonly Act[])[] {
-  return [...groupBy(operations.flatMap(actOf), ({ group }) => group).values()];
+  return [...Map.groupBy(operations.flatMap(actOf), ({ group }) => group).values()];
 }
 
 /** The processes `c1` and `c1.2` belong to one client. */

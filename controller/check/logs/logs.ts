@@ -1,6 +1,5 @@
 /** The verdict on a history with logs of records. It needs no search. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { printable } from "../../../device/printable.ts";
 import { count, grouped, seconds } from "../../base/words.ts";
 import { type CheckOptions, type CheckResult, judge, type Verdict } from "../check.ts";
@@ -42,7 +41,7 @@ export type RecordLoss = {
 /** Checks the logs of a history by its terms, and its keys for linearizability. */
 export function judgeWithLogs(history: History, options: CheckOptions = {}): Verdict {
   if (!history.operations.some(isOnLog)) return judge(history, options);
-  const byKey = groupBy(
+  const byKey = Map.groupBy(
     history.operations.filter((each) => !isOnLog(each)),
     ({ key }) => key,
   );
@@ -57,7 +56,7 @@ export function judgeWithLogs(history: History, options: CheckOptions = {}): Ver
 
 /** Counts the records of a history. */
 export function tallyOf({ operations, terms = strictTerms }: History): Tally {
-  const byLog = groupBy(operations.filter(isOnLog), ({ key }) => key);
+  const byLog = Map.groupBy(operations.filter(isOnLog), ({ key }) => key);
   const logs = [...byLog].map(([log, ofLog]) => fatesOf(log, ofLog, terms));
   const sum = (of: (log: Fates) => number): number => logs.reduce((total, log) => total + of(log), 0);
   const lost = logs.flatMap(({ undone }) => undone).filter(({ isLost }) => isLost);
@@ -87,8 +86,8 @@ const unexplained = "and neither the settings nor a fault explain the loss";
 function lossesOf(lost: readonly Undone[], { deletionCause }: Terms): readonly RecordLoss[] {
   const endOf = (undone: Undone | undefined): number => undone?.by.completedAtUs ?? 0;
   const inOrder = lost.toSorted((one, other) => endOf(one) - endOf(other));
-  const losses = [...groupBy(inOrder, ({ allowed }) => allowed)].flatMap(([allowed, alike]) =>
-    [...groupBy(alike, ({ by }) => boardOf(by))].map(([board, records]) => {
+  const losses = [...Map.groupBy(inOrder, ({ allowed }) => allowed)].flatMap(([allowed, alike]) =>
+    [...Map.groupBy(alike, ({ by }) => boardOf(by))].map(([board, records]) => {
       const cause = allowed?.cause ?? (records.every(isBeforeStart) ? deletionCause : null) ?? null;
       return { board, fromUs: endOf(records[0]), toUs: endOf(records.at(-1)), allowed, cause, records };
     }),

@@ -1,6 +1,5 @@
 /** Decides whether recorded calls are linearizable with respect to a user's model. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { count, grouped } from "../../base/words.ts";
 import type { VerdictName } from "../check.ts";
 import { excerpt } from "../history/history.ts";
@@ -86,7 +85,7 @@ export function checkWithDeadEnd<State, Input, Output>(
   const checkParts = (seen: readonly Call<Input, Output>[]) => {
     const { timed, overlapsOwn } = timeCalls<Input, Output>(seen, lines);
     const effective = timed.filter(({ outcome }) => outcome !== "fail");
-    const parts = groupBy(effective, (call) => guarded.partOf(call));
+    const parts = Map.groupBy(effective, (call) => guarded.partOf(call));
     const budget = new Budget({ ...limitsFor(timeLimitMs), ...limits }, nowMs);
     const results = checkInRounds(parts, budget, (part) => check(guarded, part, budget));
     return { timed, overlapsOwn, parts, budget, results };

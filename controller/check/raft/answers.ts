@@ -3,7 +3,6 @@
  * so an entry names its request even if nodes forward it under another name or number.
  */
 
-import { groupBy } from "../../../device/lists.ts";
 import { type Call, endOf } from "../workloads/calls.ts";
 import type { Boot, Reports } from "./boots.ts";
 import { answerText, commandText, storeText, valueText } from "./commands.ts";
@@ -29,7 +28,7 @@ export function checkAnswers(
       reports: entry === undefined ? [] : [entry.first.event],
     }));
   const changes = committed.filter(({ command }) => storeText(command) !== null && command?.body.type !== "read");
-  const entriesOf = groupBy(changes, ({ command }) => storeText(command));
+  const entriesOf = Map.groupBy(changes, ({ command }) => storeText(command));
   const callOf = new Map(calls.map((call) => [storeText({ body: call.request }), call]));
   const boots = [...reports.boots.values()].flat();
   const runEndUs = boots.reduce((last, { endUs }) => Math.max(last, endUs), 0);

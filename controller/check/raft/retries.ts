@@ -1,6 +1,5 @@
 /** Checks the requests that stand in the committed log more than once. Only the first entry of each may take effect. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { errorCodes } from "../../../device/node/message.ts";
 import { type Call, endOf } from "../workloads/calls.ts";
 import { answerText, commandText, storeText, valueText } from "./commands.ts";
@@ -26,7 +25,7 @@ export function checkRetries(committed: readonly Entry[], calls: readonly Call[]
       reports: [first.first.event, second.first.event],
     }));
   };
-  for (const [text, entries] of groupBy(committed, ({ command }) => storeText(command))) {
+  for (const [text, entries] of Map.groupBy(committed, ({ command }) => storeText(command))) {
     const call = callOf.get(text);
     if (call === undefined || call.request.type === "read") continue;
     const { type, key, value, from, to } = call.request;

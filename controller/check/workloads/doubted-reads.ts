@@ -1,6 +1,5 @@
 /** Finds the final reads that a user's model does not accept yet, while their run can still repeat them. */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { Body } from "../../../device/node/message.ts";
 import type { VerdictName } from "../check.ts";
 import { timeCalls } from "../own-model/calls.ts";
@@ -39,7 +38,7 @@ export function findDoubts(
   );
   const wanted = scope && new Set(partsOf(model, scope));
   const doubts: (readonly number[])[] = [];
-  for (const [part, positions] of groupBy(calls.keys(), (position) => parts[position] ?? null)) {
+  for (const [part, positions] of Map.groupBy(calls.keys(), (position) => parts[position] ?? null)) {
     if (wanted?.has(part) === false) continue;
     const verdictAt = (some: readonly number[]) =>
       verdictOn(

@@ -1,6 +1,5 @@
 /** Which acknowledged writes does no final read show? Whatever the consistency model, only certain losses count. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { type Call, endOf, keyOf } from "./calls.ts";
 
 /** At least `count` writes of these calls are lost. */
@@ -29,7 +28,7 @@ export function lostAppends(accesses: readonly Access[]): Losses {
  */
 export function lostOverwrites(accesses: readonly Access[], order: "real time" | "each node"): Losses {
   return lostByKey(accesses, (finalValues, ofKey) => {
-    const byValue = groupBy(ofKey, ({ value }) => keyOf(value));
+    const byValue = Map.groupBy(ofKey, ({ value }) => keyOf(value));
     const precedes = (one: Access, write: Access): boolean =>
       one.call === write.call
         ? ofKey.indexOf(one) < ofKey.indexOf(write)
@@ -43,7 +42,7 @@ function lostByKey(
   accesses: readonly Access[],
   testFor: (finalValues: readonly unknown[], ofKey: readonly Access[]) => (write: Access) => boolean,
 ): Losses {
-  const lost = [...groupBy(accesses, ({ key }) => keyOf(key)).values()].flatMap((ofKey) => {
+  const lost = [...Map.groupBy(accesses, ({ key }) => keyOf(key)).values()].flatMap((ofKey) => {
     const finalValues = ofKey.filter(({ call }) => call.isFinal).map(({ value }) => value);
     return finalValues.length === 0 ? [] : ofKey.filter(({ isWrite }) => isWrite).filter(testFor(finalValues, ofKey));
   });

@@ -1,6 +1,5 @@
 /** Distinguishes a wrong answer from a model that is unfinished, or that describes other answers than the program's. */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { isPlain } from "../own-model/data.ts";
 import type { Call, Model, Transition } from "../own-model/model.ts";
@@ -15,7 +14,7 @@ export function findMisfit(
   calls: readonly Call<Body>[],
   suspects: readonly Call<Body>[],
 ): string | null {
-  for (const [type, samples] of groupBy(samplesOf(model, calls), (sample) => sample.type)) {
+  for (const [type, samples] of Map.groupBy(samplesOf(model, calls), (sample) => sample.type)) {
     const suspect = suspects.find(({ input }) => input.type === type);
     if (suspect === undefined) continue;
     const outputs = samples.map(({ output }) => output);
@@ -43,7 +42,7 @@ export function findNonJson(value: unknown, isAllowed: (part: unknown) => boolea
 function compareResponses(outputs: readonly unknown[], possible: readonly unknown[]): string | null {
   const expected = possible.filter(isPlain).filter(({ status }) => typeof status === "number");
   if (expected.length < possible.length) return "its output must be a response, such as { status: 200, body: 7 }.";
-  for (const [status, responses] of groupBy(outputs.filter(isPlain), (response) => response["status"])) {
+  for (const [status, responses] of Map.groupBy(outputs.filter(isPlain), (response) => response["status"])) {
     const alike = expected.filter((response) => response["status"] === status);
     const lacksBody = alike.length > 0 && alike.every(({ body }) => formOf(body) === "missing");
     if (lacksBody && responses.every(({ body }) => formOf(body) !== "missing")) {

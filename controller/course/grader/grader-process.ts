@@ -5,7 +5,7 @@ import { cp } from "node:fs/promises";
 import { constants } from "node:os";
 import { basename, dirname, join, relative } from "node:path";
 import { createInterface } from "node:readline";
-import { FileTooLargeError } from "../../../device/board/text-file.ts";
+import { TextFileError } from "../../../device/board/text-file.ts";
 import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
 import { UserError } from "../../base/shell.ts";
 import { preload } from "../../tester/programs/command.ts";
@@ -58,7 +58,7 @@ function begin(step: "check" | "stage", { checks }: Lab, name: CheckName | undef
 function resultAfter(error: unknown, { path }: GraderTask): LabResult {
   if (error instanceof MachineFault || error instanceof MissingGo) return { cause: error.message };
   if (error instanceof BuildFailure) return compileMistake(error);
-  if (!(error instanceof UserError || error instanceof FileTooLargeError)) return notGradedAfter(error);
+  if (!(error instanceof UserError || error instanceof TextFileError)) return notGradedAfter(error);
   const cause = error instanceof UnavailableProgram ? whyUnavailable(error.program, path) : null;
   return cause === null ? { problem: error.message, place: null } : { cause };
 }

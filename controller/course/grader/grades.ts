@@ -1,6 +1,5 @@
 /** The results of a class. */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { Submission } from "./submissions.ts";
 
 /** One learner's result in one lab. */
@@ -28,7 +27,7 @@ export function gradedOf(submission: Submission, verdicts: readonly Verdict[], i
   const rankOf = ({ result, checksPassed, checks }: Verdict) =>
     ({ passed: Infinity, "not graded": checks, failed: checksPassed, "not handed in": -1 })[result];
   const notes = [...submission.notes];
-  const labs = Array.from(groupBy(verdicts, ({ lab }) => lab).values(), (own) => {
+  const labs = Array.from(Map.groupBy(verdicts, ({ lab }) => lab).values(), (own) => {
     const best = own.reduce((a, b) => (rankOf(b) > rankOf(a) ? b : a));
     if (own.length > 1) notes.push(`Lab ${best.lab} is there ${own.length} times. The best counts: ${best.source}.`);
     return best;
@@ -36,7 +35,7 @@ export function gradedOf(submission: Submission, verdicts: readonly Verdict[], i
   if (!isConfined && labs.length > 0) notes.push("Graded without confinement.");
   const ungraded = labs.filter(({ result }) => result === "not graded");
   const causes = Array.from(
-    groupBy(ungraded, ({ reason }) => reason),
+    Map.groupBy(ungraded, ({ reason }) => reason),
     ([reason, own]) => `Not graded (lab ${own.map(({ lab }) => lab).join(", ")}): ${reason}`,
   );
   const problem = [submission.problem ?? [], causes].flat().join(" ") || null;

@@ -2,7 +2,7 @@
 
 import { existsSync, lstatSync, mkdtempSync, readdirSync, statSync } from "node:fs";
 import { basename, join, sep } from "node:path";
-import { readTextFile } from "../../../device/board/text-file.ts";
+import { readTextFile, skimTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
 import type { Lab } from "../lab.ts";
 import { fileIn, type Language, readProgram } from "../lab-programs.ts";
@@ -70,13 +70,13 @@ function contentOf(place: Place, reading: Reading, depth: number): Content {
   const lab = labOfFile(place, reading.labs);
   if (lab !== undefined) return { kind: "code", lab };
   if (stats.size === 0 && /\.json$/i.test(name)) throw new Error("It is empty. Ask for the file again.");
-  const text = depth === 0 || /\.(?:json|txt)$/i.test(name) ? readTextFile(path, archiveLimits.bytes) : "";
+  const text = depth === 0 || /\.(?:json|txt)$/i.test(name) ? skimTextFile(path, archiveLimits.bytes) : "";
   if (!text.includes(savedWorkMark) && !/^adrift-.*\.json$/.test(name)) return { kind: "other" };
   if (stats.size > savedWorkBytesMax)
     throw new Error(
       `It is larger than ${savedWorkBytesMax / 1_000_000} MB, the limit for saved work. Ask for a smaller file.`,
     );
-  const work = parseSavedWork(text);
+  const work = parseSavedWork(readTextFile(path, savedWorkBytesMax));
   if (typeof work === "string") throw new Error(work);
   return { kind: "saved", work };
 }
@@ -90,7 +90,7 @@ function labOfFile({ path, name }: Place, labs: readonly Lab[]): Lab | undefined
   if (named.length < 2) return named[0];
   // Releases wrap the same statements and comments differently.
   const unwrapped = (text: string) => text.replaceAll(/[\s,*]/g, "");
-  const code = unwrapped(readTextFile(path, savedWorkBytesMax));
+  const code = unwrapped(skimTextFile(path, savedWorkBytesMax));
   const linesOf = (lab: Lab) =>
     readProgram(lab, `start/${file}`)
       .split(/(?<=[;{/]|\},)$/m)

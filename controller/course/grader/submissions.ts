@@ -2,9 +2,8 @@
 
 import { copyFileSync, existsSync, mkdtempSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, dirname, join, resolve } from "node:path";
-import { readTextFile } from "../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../device/board/text-file.ts";
 import { messageOf } from "../../../device/errors.ts";
-import { groupBy } from "../../../device/lists.ts";
 import type { Lab } from "../lab.ts";
 import { commandIn, fileIn, type Language, startFolderOf } from "../lab-programs.ts";
 import { isEarlierStart } from "../work/starting-code.ts";
@@ -61,7 +60,7 @@ export function findSubmissions(
     const reading = { labs, scratch, room: { ...totalLimits }, faults: new Map<string, string>() };
     return sharesOf(readItem(path, source, basename(dirname(path)), reading));
   });
-  const found = Array.from(groupBy(shares, ({ key }) => key).values(), (own) => submissionOf(own, labs, scratch));
+  const found = Array.from(Map.groupBy(shares, ({ key }) => key).values(), (own) => submissionOf(own, labs, scratch));
   return found.map((each) => {
     const twin = found.find((other) => other !== each && other.name === each.name && other.id === each.id);
     if (twin === undefined) return each;
@@ -142,7 +141,7 @@ function versionsIn(item: Item, leaves: readonly Item[], course: readonly Lab[],
     );
     const language = languageOf(originalName(item.name).toLowerCase(), item.lab);
     const later = course.filter(
-      ({ continues }) => continues?.lab === item.lab.name && new RegExp(continues.mark).test(readTextFile(item.path)),
+      ({ continues }) => continues?.lab === item.lab.name && new RegExp(continues.mark).test(skimTextFile(item.path)),
     );
     return [item.lab, ...later].map((lab) => create(lab, readFileSync(item.path), beside, language));
   }
@@ -172,7 +171,7 @@ function writeLabFolder(lab: Lab, { code, beside, language }: LooseCode, scratch
 /** Whether a lab has only its starting files, apart from spacing. Opening a lab is enough to create them. */
 function isUntouched(lab: Lab, path: string): boolean {
   const start = startFolderOf(lab);
-  const codeOf = (folder: string, file: string) => readTextFile(join(folder, file)).replaceAll(/\s/g, "");
+  const codeOf = (folder: string, file: string) => skimTextFile(join(folder, file)).replaceAll(/\s/g, "");
   const isStart = (file: string) =>
     codeOf(path, file) === codeOf(start, file) || isEarlierStart(lab, codeOf(path, file));
   try {

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { basename, dirname, join } from "node:path";
-import { FileTooLargeError, readTextFile } from "../../../device/board/text-file.ts";
+import { readTextFile, TextFileError } from "../../../device/board/text-file.ts";
 import { parseBench, YamlFileError } from "../../../hardware/bench.ts";
 import { unknownName } from "../../../hardware/suggestion.ts";
 import { formatDurationUs } from "../../../sim/kernel/duration.ts";
@@ -49,7 +49,7 @@ export function bundleExperiment(folder: string, file: string): Bundle | Mistake
     const secondRun = readSecondRun(join(folder, dirname(file), secondRunFile), text);
     return scriptOf({ file: basename(file), experiment, bench, secondRun });
   } catch (error) {
-    if (error instanceof FileTooLargeError) return { problem: `${file}: ${error.reason}.`, place: null };
+    if (error instanceof TextFileError) return { problem: `${file}: ${error.reason}`, place: null };
     const [first] = error instanceof YamlFileError ? error.problems : [];
     if (first === undefined) throw error;
     return { problem: first.message, place: `${file}:${first.line}` };

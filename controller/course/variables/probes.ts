@@ -10,7 +10,6 @@
  * Probes add no line and no stack frame, and leave callees alone, whose text appears in error messages.
  */
 
-import { groupBy } from "../../../device/lists.ts";
 import {
   type Insertion,
   insertionsFor,
@@ -279,7 +278,7 @@ function positionsIn({ code, map }: Bundle, insertions: readonly Insertion[]): O
   const lineStarts = [0, ...Array.from(code.matchAll(/\n/g), ({ index }) => index + 1)];
   const findPlace = createPlaceFinder(map);
   const places = new Map<number, string | null>();
-  const insertionsByLine = groupBy(insertions, ({ at }) => lineStarts.findLastIndex((start) => start <= at) + 1);
+  const insertionsByLine = Map.groupBy(insertions, ({ at }) => lineStarts.findLastIndex((start) => start <= at) + 1);
   return {
     textOf: ({ from, to }) => code.slice(from, to),
     placeAt(offset) {

@@ -4,7 +4,6 @@
  * what its function has returned.
  */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { TracedTurn } from "../trace/trace.ts";
 import { isObject, Reader } from "./reader.ts";
 import { type Call, type Context, Scope } from "./scope.ts";
@@ -117,7 +116,7 @@ export class Watcher {
   /** Those of the lines that have branches, of which none has run, as in `if (isNew) save();`. */
   #untakenIn(lines: readonly string[], { statements }: Activity): readonly string[] {
     const branches = this.#probes.statements.filter(({ isBranch }) => isBranch);
-    const byLine = groupBy(branches, ({ from }) => this.#probes.placeAt(from));
+    const byLine = Map.groupBy(branches, ({ from }) => this.#probes.placeAt(from));
     return lines.filter((line) => byLine.get(line)?.every((branch) => !statements.has(branch)));
   }
 

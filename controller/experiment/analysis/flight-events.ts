@@ -2,7 +2,6 @@
 
 import type { Happening } from "../../../device/board/telemetry/happening.ts";
 import { isObject, isText, type Json } from "../../../device/json.ts";
-import { groupBy } from "../../../device/lists.ts";
 import type { BoardStatus, FlightRecord } from "../../../device/transport/envelope.ts";
 import type { BoardRecord, PlacedMoment, PlaceMoment } from "../../base/bench.ts";
 import type { RunEvent } from "../run-result.ts";
@@ -55,7 +54,7 @@ function byTime(one: RunEvent, other: RunEvent): number {
 
 /** The records of each board in their original order, without duplicates. */
 function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly FlightRecord[]> {
-  const boards = [...groupBy(records, ({ board }) => board)].map(([board, own]) => {
+  const boards = [...Map.groupBy(records, ({ board }) => board)].map(([board, own]) => {
     const unique = new Map(own.map(({ record }) => [`${record.boot} ${record.number}`, record]));
     return [
       board,
@@ -67,7 +66,7 @@ function byBoard(records: readonly BoardRecord[]): ReadonlyMap<string, readonly 
 
 /** A new disk may have lower boot numbers than the old one. So clock samples order the boots, where they leave no doubt. */
 function inOrderOfBoots(board: string, records: readonly FlightRecord[], { place }: RunTime): readonly FlightRecord[] {
-  const boots = Array.from(groupBy(records, ({ boot }) => boot).values(), (own) => {
+  const boots = Array.from(Map.groupBy(records, ({ boot }) => boot).values(), (own) => {
     return { own, start: (own[0] && place?.(board, own[0])) ?? null };
   });
   const sampled = boots.flatMap(({ own, start }) => (start === null ? [] : { own, ...start }));

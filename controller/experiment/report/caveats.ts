@@ -1,6 +1,5 @@
 /** Caveats about a run: a device that failed, faults that the bench supports only in part, a busy machine, and cuts without any effect. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { seconds } from "../../base/words.ts";
 import type { UnderVoltage } from "../analysis/chronicle.ts";
 import type { ConcludedRun } from "../analysis/conclude.ts";
@@ -60,7 +59,7 @@ export function caveats({ experiment, bench, run, unnoticed, chronicle, machine 
 /** A sentence for each board. @param reports in the order of time */
 export function underVoltageCaveats(reports: readonly UnderVoltage[]): readonly string[] {
   return Array.from(
-    groupBy(reports, ({ board }) => board),
+    Map.groupBy(reports, ({ board }) => board),
     ([board, own]) => {
       const [first, last] = [own[0], own.at(-1)].map((report) => seconds(report?.atUs ?? 0));
       return (

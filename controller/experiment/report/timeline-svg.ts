@@ -1,6 +1,5 @@
 /** Draws a run as SVG: time runs to the right, with the faults above, a lane for each board and one for each client. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { count, seconds } from "../../base/words.ts";
 import type { Contradiction, Operation } from "../../check/index.ts";
 import type { Stall } from "../analysis/availability.ts";
@@ -160,7 +159,7 @@ function wrongMark(
 
 /** The operations of each client. After an unknown outcome, a client continues as `c1.2`, `c1.3`, ... */
 function clientsOf(operations: readonly Operation[]): readonly (readonly [string, readonly Operation[]])[] {
-  const clients = groupBy(operations, ({ process }) => process.split(".")[0] ?? process);
+  const clients = Map.groupBy(operations, ({ process }) => process.split(".")[0] ?? process);
   return [...clients].toSorted(([one], [other]) => one.localeCompare(other, "en", { numeric: true }));
 }
 

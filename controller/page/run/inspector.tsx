@@ -1,7 +1,6 @@
 /** One step in detail: what a node printed, received, sent and saved. */
 
 import type { ComponentChildren } from "preact";
-import { groupBy } from "../../../device/lists.ts";
 import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../course/trace/trace.ts";
 import { clockText } from "./clock-text.ts";
 import type { Cursor } from "./cursor.ts";
@@ -87,7 +86,7 @@ type SentProps = { readonly sent: readonly TracedMessage[]; readonly messages: r
 
 /** Equal messages are listed once. Of several that one line has sent, the later ones show only how they differ from the first. */
 function Sent({ sent, messages }: SentProps) {
-  const broadcasts = [...groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
+  const broadcasts = [...Map.groupBy(sent, ({ content, place }) => `${place} ${content}`).values()];
   return (
     <>
       {broadcasts.map((copies, at) => {

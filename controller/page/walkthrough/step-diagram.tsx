@@ -1,7 +1,6 @@
 /** The steps as a space-time diagram, with a row for each service, node and client. Each step is equally wide, however long it took. */
 
 import { useMemo } from "preact/hooks";
-import { groupBy } from "../../../device/lists.ts";
 import type { Period, Step, Walkthrough } from "../../tester/report/walkthrough/model.ts";
 import { Diagram } from "../diagram/diagram.tsx";
 import type { Arrow, Band, DiagramData, Fold, Mark } from "../diagram/model.ts";
@@ -109,7 +108,7 @@ function marksOf({ kind, from, to, label, role }: Step, number: number, at: numb
 /** The time in which each client waits for its answer, which shows the requests that overlap. */
 function waitsOf(steps: readonly Step[], places: readonly number[]): readonly Band[] {
   const ofClients = [...steps.entries()].filter(([, { kind }]) => ["request", "response", "timeout"].includes(kind));
-  return [...groupBy(ofClients, ([, { exchange }]) => exchange).values()].map((ofCall): Band => {
+  return [...Map.groupBy(ofClients, ([, { exchange }]) => exchange).values()].map((ofCall): Band => {
     const [requestAt = -1, request] = ofCall.find(([, { kind }]) => kind === "request") ?? [];
     const [endingAt = -1, ending] = ofCall.find(([, { kind, reply }]) => kind !== "request" || reply) ?? [];
     const row = request?.from ?? ending?.to ?? ending?.from ?? "";

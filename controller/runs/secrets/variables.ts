@@ -3,7 +3,7 @@
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, relative, resolve } from "node:path";
 import { parseEnv } from "node:util";
-import { readTextFile } from "../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../device/board/text-file.ts";
 import { orElse } from "../../base/file-system.ts";
 
 /** Where a test runs. */
@@ -50,7 +50,7 @@ export function variablesOf(project: Project): readonly Variable[] {
 function readEnvFile(path: string): readonly (readonly [string, string | undefined])[] {
   // 1Password offers `.env` as a pipe, which would block.
   if (!statSync(path).isFile()) return [];
-  const text = readTextFile(path).replaceAll(/\r\n?/g, "\n");
+  const text = skimTextFile(path).replaceAll(/\r\n?/g, "\n");
   const lines = text.matchAll(/^[ \t]*(?:export )?(\w+)(?:=|: )(?:([^\s"'`]\S*)|"(.*\\".*)")[ \t]*$/gm);
   const others = Array.from(lines, ([, name = "", plain, quoted]) => [name, plain ?? quoted] as const);
   return [...Object.entries(parseEnv(text)), ...others];
@@ -58,7 +58,7 @@ function readEnvFile(path: string): readonly (readonly [string, string | undefin
 
 function envFilesOf({ folders, commands = [], environment = process.env }: Project): readonly string[] {
   const found = folders.flatMap((folder) => {
-    const scripts = orElse(() => JSON.parse(readTextFile(join(folder, "package.json"))).scripts, null) ?? {};
+    const scripts = orElse(() => JSON.parse(skimTextFile(join(folder, "package.json"))).scripts, null) ?? {};
     const texts = [...commands.map((words) => words.join(" ")), ...Object.values(scripts), environment["NODE_OPTIONS"]];
     const named = texts.flatMap((text) => Array.from(String(text).matchAll(namedFile), ([, file = ""]) => file));
     // A word may be a path with spaces.

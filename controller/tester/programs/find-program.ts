@@ -3,7 +3,7 @@
 import { accessSync, constants, existsSync, statSync } from "node:fs";
 import { basename, dirname, extname, isAbsolute, resolve } from "node:path";
 import { platform } from "../../../device/board/platform.ts";
-import { readTextFile } from "../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../device/board/text-file.ts";
 import { pythonNames, withPython3 } from "../../base/child/python-names.ts";
 import { commandText } from "../../base/command-text.ts";
 import { codeBytesMax, readBytes } from "../../base/file-system.ts";
@@ -117,7 +117,7 @@ export function isModule(words: readonly string[], folder: string): boolean {
   if (words.length !== 1 || !/\.[cm]?[jt]s$/.test(name)) return false;
   const stats = statSync(resolve(folder, name), { throwIfNoEntry: false });
   if (stats?.isFile() !== true || stats.size > codeBytesMax) return false;
-  const text = readTextFile(resolve(folder, name), codeBytesMax);
+  const text = skimTextFile(resolve(folder, name), codeBytesMax);
   // In an executable script, an indented export is more likely part of a comment or a string.
   const start = /^\uFEFF?#!/.test(text) ? "^" : "(?:^|;)[ \t]*";
   return new RegExp(String.raw`${start}export (?:default\b|\{[^}]*\bdefault\s*[,}])`, "m").test(text);

@@ -1,6 +1,5 @@
 /** What the verdict on a run rests on: its faults, the answers during and after them, and the final reads. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { hasBackingLinks } from "../../experiment/programs/backing.ts";
@@ -43,7 +42,7 @@ export function evidenceOf(result: RecordedRun): RunEvidence {
     if (faults.some(({ fromUs, toUs }) => fromUs <= invokedAtUs && invokedAtUs < toUs)) return "during";
     return faults.some(({ fromUs }) => fromUs <= invokedAtUs) ? "after" : "before";
   };
-  const phases = groupBy(calls, phaseOf);
+  const phases = Map.groupBy(calls, phaseOf);
   const answersIn = (phase: string): Answers => {
     const sent = phases.get(phase) ?? [];
     return { sent: sent.length, ok: sent.filter(({ outcome }) => outcome === "ok").length };

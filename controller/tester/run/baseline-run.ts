@@ -3,7 +3,6 @@
  * data into the next run. So there the time before the first fault takes their place.
  */
 
-import { groupBy } from "../../../device/lists.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { baselineOf, byKind, readBaselineOf } from "../clients/recovery/baseline.ts";
 import { plannedKinds } from "../plan/faults/nemesis.ts";
@@ -69,7 +68,7 @@ export async function withCheckedOutages(
   const isCutShort = calm.interrupted || calm.benchFailure !== undefined;
   const [kinds, { nodes }] = [byKind(calm.calls), recovery.ofModel];
   const outages = recovery.ofModel.outages.map((outage) => {
-    const atNodes = [...groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];
+    const atNodes = [...Map.groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];
     const isUsual =
       atNodes.some(hasStoppedServing) && nodes.length - atNodes.filter(endsInFailures).length < outage.nodes;
     return isUsual || isCutShort ? { ...outage, steadyNodes: 0 } : outage;

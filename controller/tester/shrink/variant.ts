@@ -1,7 +1,6 @@
 /** A variant of a run has the same seed, program and bench, but only some of its requests and faults. */
 
 import { objectOr } from "../../../device/json.ts";
-import { groupBy } from "../../../device/lists.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import { count } from "../../base/words.ts";
 import { faultsSpelledFor, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
@@ -39,7 +38,10 @@ export function settingsOfVariant<Settings extends Omit<RunSettings, "seed" | "i
   original: Settings,
   { durationUs, drawn, slots }: Variant,
 ): Settings {
-  const lists = [...groupBy(drawn, ({ list }) => list)].map(([list, some]) => [list, some.map(({ fields }) => fields)]);
+  const lists = [...Map.groupBy(drawn, ({ list }) => list)].map(([list, some]) => [
+    list,
+    some.map(({ fields }) => fields),
+  ]);
   const { faults, ...recorded } = Object.fromEntries(lists);
   const text = JSON.stringify({ program: "variant", duration: formatDurationUs(durationUs), faults, recorded });
   const experiment = parseProgramExperiment(text, "faults.yaml");

@@ -1,6 +1,5 @@
 /** The network of a stage: groups of nodes, one-way cuts, and messages that are lost, late or repeated. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { type Random, shuffled } from "../../../device/random.ts";
 import type { Bench } from "../../../hardware/model.ts";
@@ -119,7 +118,7 @@ export class StageNetwork {
   /** Delivers a sample of each type of message that was ever sent to a node, lost ones too, in a random order. */
   replay(node: string): void {
     const all = distinct(this.#sent.filter(({ message }) => message.dest === node));
-    const byType = groupBy(shuffled(all, this.#random), ({ message }) => message.body.type);
+    const byType = Map.groupBy(shuffled(all, this.#random), ({ message }) => message.body.type);
     const sample = [...byType.values()].flatMap((flights) => flights.slice(0, replayedPerType));
     this.#deliverCopies(shuffled(sample, this.#random));
   }

@@ -1,6 +1,5 @@
 /** Judges whether the nodes have recovered after the last fault. */
 
-import { groupBy } from "../../../device/lists.ts";
 import { errorCodes } from "../../../device/node/message.ts";
 import { count, listed, seconds } from "../../base/words.ts";
 import { broken, type Call, type Judged, kept } from "../../check/workloads/calls.ts";
@@ -149,7 +148,7 @@ function failuresText(failures: readonly Call[]): string {
   };
   const inOrder = failures.toSorted((one, other) => one.node.localeCompare(other.node));
   return Array.from(
-    groupBy(inOrder, textOf),
+    Map.groupBy(inOrder, textOf),
     ([text, calls]) => `${text} at ${listed(calls.map(({ node }) => node))}`,
   ).join("; ");
 }

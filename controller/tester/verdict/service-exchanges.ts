@@ -1,6 +1,6 @@
 /** Joins the commands that nodes sent to backing services with their replies, and folds those that repeat. */
 
-import { countLeading, groupBy } from "../../../device/lists.ts";
+import { countLeading } from "../../../device/lists.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { type BackingMessage, isBackingMessage } from "../../experiment/programs/backing-messages.ts";
 
@@ -37,7 +37,7 @@ export function servicesIn(flights: readonly Flight[]): readonly string[] {
 /** In the order in which they began, and without the routine ones. */
 export function serviceExchangesOf(flights: readonly Flight[], untilUs: number): readonly ServiceExchange[] {
   const idOf = (flight: Flight) => flight.message.body.msg_id ?? flight.message.body.in_reply_to ?? flight;
-  const groups = groupBy(
+  const groups = Map.groupBy(
     flights.filter((flight) => flight.atUs <= untilUs && backingMessageOf(flight)).slice(-flightsMax),
     idOf,
   );

@@ -1,6 +1,6 @@
 /** Guesses what the commands to backing services have to do with some calls. No verdict depends on it. */
 
-import { appendTo, countLeading, groupBy } from "../../../device/lists.ts";
+import { appendTo, countLeading } from "../../../device/lists.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { isClient } from "../clients/clients.ts";
@@ -44,7 +44,7 @@ export function createRater(
 ): (exchange: ServiceExchange) => Relevance {
   const ownWords = keyWordsOf(calls, history);
   const allWords = keyWordsOf(history, history);
-  const visitsAt = groupBy(visitsOf(flights, calls), ({ node }) => node);
+  const visitsAt = Map.groupBy(visitsOf(flights, calls), ({ node }) => node);
   const beginUs = spanOf(calls).fromUs;
   const ownSubjects = new Set<string>();
   return ({ node, atUs, message: { subject } }) => {

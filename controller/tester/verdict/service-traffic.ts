@@ -1,6 +1,6 @@
 /** Chooses the commands to backing services that explain some calls. */
 
-import { countLeading, groupBy } from "../../../device/lists.ts";
+import { countLeading } from "../../../device/lists.ts";
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import type { Call, Judged } from "../../check/workloads/calls.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
@@ -44,14 +44,14 @@ export function serviceTrafficOf(
   if (all.length === 0) return [];
   const faultsUs = faults.flatMap(({ fromUs, toUs }) => [fromUs, toUs]);
   const breaksUs = inOrder([...calls.map(({ invokedAtUs }) => invokedAtUs), ...faultsUs]);
-  const rated = groupBy(all, createRater(flights, calls, history));
+  const rated = Map.groupBy(all, createRater(flights, calls, history));
   const of = (relevance: Relevance) => withRepeatsFolded(rated.get(relevance) ?? [], breaksUs);
   const own = of("own");
   const anchorsUs = inOrder([...faultsUs, endUs, ...own.map(({ atUs }) => atUs)]);
   const nearestFirst = (exchanges: readonly ServiceExchange[]) =>
     exchanges.toSorted((one, other) => distanceUs(anchorsUs, one.atUs) - distanceUs(anchorsUs, other.atUs));
   // The first command of each kind, such as the one that won an election, may be long ago.
-  const kinds = [...groupBy(of("background"), (each) => `${kindOf(each)} ${each.message.isMiss}`).values()];
+  const kinds = [...Map.groupBy(of("background"), (each) => `${kindOf(each)} ${each.message.isMiss}`).values()];
   const background = [kinds.flatMap((each) => each.slice(0, 1)), kinds.flatMap((each) => each.slice(1))].flatMap(
     nearestFirst,
   );

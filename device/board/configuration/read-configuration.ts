@@ -7,7 +7,7 @@ import { misplacedKeyAdvice } from "../../spelling/misplaced-key.ts";
 import { respell } from "../../spelling/respell.ts";
 import { characterAdvice, colonAdvice } from "../../spelling/words.ts";
 import { type Mistake, mistakesMax, type Path, YamlDocument } from "../../spelling/yaml-document.ts";
-import { FileTooLargeError, readTextFile } from "../text-file.ts";
+import { readTextFile, TextFileError } from "../text-file.ts";
 import type { BoardConfiguration } from "./configuration.ts";
 import { readOverrides } from "./configuration-overrides.ts";
 import { brokenRules } from "./configuration-rules.ts";
@@ -70,7 +70,7 @@ function readText(path: string): string {
   try {
     return readTextFile(path);
   } catch (error) {
-    if (error instanceof FileTooLargeError) throw new ConfigurationError([error.message]);
+    if (error instanceof TextFileError) throw new ConfigurationError([error.message]);
     throw new ConfigurationError([
       `${path}: The board's configuration cannot be read (${messageOf(error)}). Use --config to give another path.`,
     ]);

@@ -1,8 +1,8 @@
-import { gzipSync } from "node:zlib";
+import { gzipSync, zstdCompressSync } from "node:zlib";
 import * as fc from "fast-check";
 import { compress } from "snappyjs";
-import { beforeAll, expect, test } from "vitest";
-import { decompressors, prepareDecompressors } from "./decompressors.ts";
+import { expect, test } from "vitest";
+import { decompressors } from "./decompressors.ts";
 
 const text = "0123456789abcdefghij".repeat(100);
 const hex = (digits: string): Uint8Array => Buffer.from(digits, "hex");
@@ -18,8 +18,6 @@ const samples = [
   ["zstd", "zstd FILE", hex(`28b52ffd64d006e50000a0${literals}010072bf7f320192c47b60`)],
   ["zstd", "zstd < FILE", hex(`28b52ffd0458e50000a0${literals}010072bf7f320192c47b60`)],
 ] as const;
-
-beforeAll(prepareDecompressors);
 
 function expand(kind: keyof typeof decompressors, compressed: Uint8Array, bytesMax: number): string | null {
   try {
@@ -50,6 +48,12 @@ test.each(samples)(
     expect(expand(kind, bytes, 2_000)).toBe(text);
   },
 );
+
+test("zstd may have several frames, but nothing after them, at which a consumer would stop", () => {
+  const frame = zstdCompressSync("abc");
+  expect(expand("zstd", Buffer.concat([frame, frame]), 9)).toBe("abcabc");
+  expect(expand("zstd", Buffer.concat([frame, Buffer.from("other")]), 9)).toBe("damaged");
+});
 
 test("a block that LZ4 has stored without compression is copied", () => {
   expect(expand("lz4", hex("04224d186440a70300008061626300000000ff53d132"), 3)).toBe("abc");

@@ -4,7 +4,6 @@ import { messageOf } from "../../errors.ts";
 import type { StoringHost } from "../../gateway/gateway.ts";
 import type { Done, Inherit, SegmentDisk, SetAside } from "../../storage/disk.ts";
 import { type GatewayFolder, openGatewayFolder } from "../disk/gateway-folder.ts";
-import { prepareDecompressors } from "./decompressors.ts";
 import { openFilesLimit } from "./figures.ts";
 
 /** Settings of a `GatewayStorage`. */
@@ -73,7 +72,6 @@ export class GatewayStorage {
   async #open(member: string, inherit: Inherit): Promise<void> {
     const { folder, withFaults, onChange, warn } = this.#settings;
     try {
-      await prepareDecompressors();
       const filesMax = Math.min(openFilesMax, (openFilesLimit() ?? Number.POSITIVE_INFINITY) / descriptorsPerFile);
       const opened = await openGatewayFolder(folder, {
         member,

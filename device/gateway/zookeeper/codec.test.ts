@@ -2,7 +2,6 @@ import { createHash } from "node:crypto";
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { anyText } from "../../any-text.suite.ts";
-import { encodeBase64 } from "../../base64.ts";
 import { dataLengthOf } from "../../machine/tree/index.ts";
 import { decodeUtf8, encodeUtf8 } from "../../utf8.ts";
 import { type Asked, decodeConnected, encodeConnect, encodeRequest } from "./client-codec.ts";
@@ -26,9 +25,15 @@ describe("text and bytes", () => {
         const stored = new Uint8Array(dataLengthOf(data));
         if (data !== null) writeData(data, stored, 0);
         expect(stored).toEqual(given);
-        expect(encodeBase64(given)).toBe(Buffer.from(given).toString("base64"));
+        expect(given.toBase64()).toBe(Buffer.from(given).toString("base64"));
       }),
     );
+  });
+
+  test("given stored data that only has the length of base64, then it is written as zeros", () => {
+    const target = Uint8Array.of(1, 1, 1, 1, 1);
+    writeData({ base64: "!?=a" }, target, 1);
+    expect([...target]).toEqual([1, 0, 0, 0, 1]);
   });
 
   test("given text of quotes, each of which needs two characters in the log, then it is stored as base64", () => {
@@ -41,7 +46,7 @@ describe("text and bytes", () => {
       fc.property(anyText(), bytes(), (text, any) => {
         expect(encodeUtf8(text)).toEqual(new TextEncoder().encode(text));
         expect(decodeUtf8(encodeUtf8(text))).toBe(text);
-        expect(() => decodeUtf8(any)).not.toThrow();
+        expect(decodeUtf8(any)).toBe(Buffer.from(any).toString());
       }),
     );
   });

@@ -1,6 +1,5 @@
 /** The requests that become steps of the log, and their responses. */
 
-import { encodeBase64 } from "../../base64.ts";
 import { toAsciiJson } from "../../json.ts";
 import { type AppliedStep, dataLengthOf, type Operation, type Step } from "../../machine/tree/index.ts";
 import { decodeUtf8 } from "../../utf8.ts";
@@ -25,7 +24,7 @@ export function stepOf(body: WriteBody, session: number): Step {
       return { op: "close", session };
     case "digest": {
       const user = decodeUtf8(body.credentials).split(":", 1)[0] ?? "";
-      return { op: "identify", session, identity: ["digest", `${user}:${encodeBase64(sha1(body.credentials))}`] };
+      return { op: "identify", session, identity: ["digest", `${user}:${sha1(body.credentials).toBase64()}`] };
     }
   }
 }

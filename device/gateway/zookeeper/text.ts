@@ -1,7 +1,7 @@
 /** Converts between bytes and the encoding of node data in the log. */
 
-import { decodeBase64Into, encodeBase64 } from "../../base64.ts";
-import type { NodeData } from "../../machine/tree/index.ts";
+import { isBase64 } from "../../base64.ts";
+import { dataLengthOf, type NodeData } from "../../machine/tree/index.ts";
 import { asciiOf } from "../../utf8.ts";
 
 /**
@@ -9,13 +9,17 @@ import { asciiOf } from "../../utf8.ts";
  * since each quote takes two characters in the log. So data never grows by more than a third.
  */
 export function dataOf(bytes: Uint8Array): NodeData {
-  return isShortAsText(bytes) ? asciiOf(bytes) : { base64: encodeBase64(bytes) };
+  return isShortAsText(bytes) ? asciiOf(bytes) : { base64: bytes.toBase64() };
 }
 
-/** Writes data as bytes to `target`, which must have room for them. */
+/**
+ * Writes data as bytes to `target`, which must have room for them. The tree checks only the length of base64, so a client
+ * of MQTT can store other characters. Such data reads as zeros.
+ */
 export function writeData(data: Exclude<NodeData, null>, target: Uint8Array, at: number): void {
   if (typeof data === "string") for (let i = 0; i < data.length; i += 1) target[at + i] = data.charCodeAt(i);
-  else decodeBase64Into(data.base64, target, at);
+  else if (isBase64(data.base64)) target.subarray(at).setFromBase64(data.base64);
+  else target.fill(0, at, at + dataLengthOf(data));
 }
 
 function isShortAsText(bytes: Uint8Array): boolean {

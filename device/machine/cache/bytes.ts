@@ -1,6 +1,6 @@
 /** Converts between binary strings, which have one character for each byte, and their form in the log. */
 
-import { decodeBase64, encodeBase64, isBase64 } from "../../base64.ts";
+import { isBase64 } from "../../base64.ts";
 import { isObject, type Json } from "../../json.ts";
 import { asciiOf } from "../../utf8.ts";
 
@@ -25,10 +25,10 @@ export function encodeBytes(text: string): Bytes {
   if (!unprintable.test(text)) return text;
   const bytes = new Uint8Array(text.length);
   for (let at = 0; at < text.length; at += 1) bytes[at] = text.charCodeAt(at);
-  return { base64: encodeBase64(bytes) };
+  return { base64: bytes.toBase64() };
 }
 
 /** Decodes bytes that have passed `isBytes`. */
 export function decodeBytes(bytes: Bytes): string {
-  return typeof bytes === "string" ? bytes : asciiOf(decodeBase64(bytes.base64));
+  return typeof bytes === "string" ? bytes : asciiOf(Uint8Array.fromBase64(bytes.base64));
 }

@@ -1,6 +1,5 @@
 /** Opens all logs of a disk, and keeps their memory within one limit. */
 
-import { groupBy } from "../../lists.ts";
 import type { DiskError, DiskRoom, Done, SegmentDisk } from "../../storage/index.ts";
 import { DiskFailure, Lock, run, type Task, wait } from "../../storage/task.ts";
 import type { Batch, Decompressors } from "../batch/index.ts";
@@ -54,7 +53,7 @@ function* recoverAll(disk: LogDisk, options: LogsOptions): Task<Logs> {
   const files = yield* listKnownFiles(disk);
   const checkpoint = yield* readCheckpoint(disk, files);
   const logs = new DiskLogs(disk, options, checkpoint);
-  for (const [name, own] of groupBy(files, logOf)) {
+  for (const [name, own] of Map.groupBy(files, logOf)) {
     if (name !== null) logs.add(name, yield* recover(disk, name, own, options.rules ?? logRules), checkpoint.get(name));
   }
   return logs;

@@ -1,6 +1,5 @@
 /** Records the changes of partitions and groups, on simulated and on real benches. */
 
-import { decodeBase64 } from "../../../device/base64.ts";
 import { assignmentPayload } from "../../../device/gateway/kafka/codec/index.ts";
 import { GroupsMachine, type Member, type Membership } from "../../../device/machine/groups/index.ts";
 import type { MachineHost } from "../../../device/machine/host.ts";
@@ -112,7 +111,7 @@ function partitionsOf(topic: Topic, view: TopicsView): Changes {
 
 function changesOf({ id: group, membership, topics }: ShownGroup): Changes {
   const members = membership.members.map(({ clientId, assignment }) => {
-    const assigned = membership.isAssigned ? assignmentPayload.decode(decodeBase64(assignment)) : null;
+    const assigned = membership.isAssigned ? assignmentPayload.decode(Uint8Array.fromBase64(assignment)) : null;
     return { client: clientId, partitions: assigned?.topics.flatMap(({ partitions }) => partitions) ?? [] };
   });
   const changes = new Map<string, Change>();

@@ -3,7 +3,6 @@
 import { once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isAlive, type ProcessIdentity, parseIdentity } from "../../../../device/board/disk/process-identity.ts";
-import { groupBy } from "../../../../device/lists.ts";
 import { type LedgerRecord, readLedger, renewEveryMs } from "./ledger.ts";
 import { cablePulledByHand, healEntry } from "./ledger-heal.ts";
 
@@ -80,7 +79,7 @@ async function healAllOf(folder: string, owner: ProcessIdentity): Promise<void> 
 
 /** Groups records by device: devices are healed in parallel, the cuts of one device in sequence. */
 function byDevice(records: readonly LedgerRecord[]): readonly (readonly LedgerRecord[])[] {
-  return [...groupBy(records, ({ entry }) => entry.devices.join()).values()];
+  return [...Map.groupBy(records, ({ entry }) => entry.devices.join()).values()];
 }
 
 async function healSequentially(folder: string, records: readonly LedgerRecord[]): Promise<void> {

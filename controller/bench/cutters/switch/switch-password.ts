@@ -3,7 +3,7 @@
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 import { platform } from "../../../../device/board/platform.ts";
-import { FileTooLargeError, readTextFile } from "../../../../device/board/text-file.ts";
+import { readTextFile, TextFileError } from "../../../../device/board/text-file.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { privacyAdvice } from "../../../../device/mqtt/system-advice.ts";
 import type { SwitchManagement } from "../../../../hardware/bench.ts";
@@ -46,9 +46,9 @@ async function readSmallFile(file: string): Promise<{ readonly mode: number; rea
     const { mode } = await stat(file);
     return { mode, text: readTextFile(file, sizeBytesMax) };
   } catch (cause) {
-    const reason = cause instanceof FileTooLargeError ? cause.reason : messageOf(cause);
+    const reason = cause instanceof TextFileError ? cause.reason : `${messageOf(cause)}.`;
     throw new CutterFailure(
-      `The password file ${file} cannot be read: ${reason}. Its path is relative to the folder of the bench's file.`,
+      `The password file ${file} cannot be read: ${reason} Its path is relative to the folder of the bench's file.`,
       { cause },
     );
   }

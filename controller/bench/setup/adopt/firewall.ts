@@ -1,7 +1,6 @@
 /** Finds the connections that a bench needs and does not get. Real connections decide; the rules only choose the advice. */
 
 import { isIPv4, isIPv6 } from "node:net";
-import { groupBy } from "../../../../device/lists.ts";
 import type { Bench } from "../../../../hardware/bench.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { commandText } from "../../../base/command-text.ts";
@@ -102,7 +101,7 @@ export function judgeNetwork(machines: readonly Probed[], trials: readonly Trial
     obstacles.push(...nameTexts(misled.filter(({ isBroker }) => isBroker)));
   }
   const others = failed.filter(({ node, from }) => from !== null && machines.every(({ board }) => board !== node));
-  for (const [node, own] of groupBy(others, ({ node }) => node)) {
+  for (const [node, own] of Map.groupBy(others, ({ node }) => node)) {
     const isUp = trials.some((trial) => trial.node === node && trial.isOpen);
     const blocked = own.filter(({ address }) => address !== null);
     warnings.push(...nameTexts(own.filter(({ address }) => address === null)).map((text) => `Warning: ${text}`));
@@ -240,7 +239,7 @@ function nameTexts(trials: readonly Trial[]): readonly string[] {
     address === null
       ? `cannot resolve ${host}`
       : `cannot reach ${host}, which resolves to the wrong address ${address} there`;
-  return [...groupBy(trials, faultOf)].map(([fault, own]) => {
+  return [...Map.groupBy(trials, faultOf)].map(([fault, own]) => {
     const mdns = own.some(({ host }) => isLocalName(host))
       ? `Allow mDNS (UDP port ${mdnsPort}) on both, or use`
       : "Use";

@@ -75,7 +75,7 @@ async function requireCommandLine(boot: BootPartition, configuration: string): P
 
 /** The text of a file, without the marks and line ends of Windows' editors; empty if it is missing. */
 export function textOf({ files }: StockSystem, name: SettingFile): string {
-  return decodeText(files[name] ?? new Uint8Array()).replaceAll(/\r\n?/g, "\n");
+  return decodeText(files[name] ?? new Uint8Array(), name).replaceAll(/\r\n?/g, "\n");
 }
 
 /** The user who may log in on a system. */

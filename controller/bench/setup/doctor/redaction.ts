@@ -2,7 +2,7 @@
 
 import { homedir } from "node:os";
 import { resolve, sep } from "node:path";
-import { readTextFile } from "../../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../../device/board/text-file.ts";
 import { orElse } from "../../../base/file-system.ts";
 
 const removed = "[removed]";
@@ -52,7 +52,7 @@ export function withoutComments(yaml: string): string {
 export function secretsOf(yaml: string, folder: string): readonly string[] {
   return [...withoutComments(yaml).matchAll(secretSetting)].flatMap(([, , written = ""]) => {
     const value = written.trim().replace(/^(["'])(.*)\1$/, "$2");
-    const text = orElse(() => readTextFile(resolve(folder, value)), value);
+    const text = orElse(() => skimTextFile(resolve(folder, value)), value);
     return text.split("\n").flatMap((line) => line.trim() || []);
   });
 }

@@ -2,7 +2,7 @@
 
 import { existsSync, readdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { readTextFileOrNull } from "../../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../../device/board/text-file.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { type Shell, UserError } from "../../../base/shell.ts";
 import { leaveToOwner, replaceFile } from "../../../base/whole-file.ts";
@@ -14,7 +14,7 @@ export function checkReportFile({ folder }: Shell, name: string): void {
   const path = resolve(folder, name);
   if (!existsSync(dirname(path))) throw new UserError(`The folder of ${name} is missing. Give --report another name.`);
   if (!existsSync(path)) return;
-  const text = statSync(path).isFile() ? readTextFileOrNull(path) : null;
+  const text = statSync(path).isFile() ? skimTextFile(path) : null;
   if (text === "" || text?.startsWith(reportTitle)) return;
   throw new UserError(`${name} exists, and is not a report. Give --report another name, such as report.md.`);
 }
@@ -35,5 +35,5 @@ function logsOfUp(folder: string): ReadonlyMap<string, string> {
   const logs = readUpFile(folder)?.logs;
   if (logs === undefined || !existsSync(logs)) return new Map();
   const names = readdirSync(logs).filter((name) => name.endsWith(".log"));
-  return new Map(names.map((name) => [name, readTextFileOrNull(join(logs, name)) ?? ""]));
+  return new Map(names.map((name) => [name, skimTextFile(join(logs, name))]));
 }

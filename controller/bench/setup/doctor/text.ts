@@ -1,6 +1,5 @@
 /** The doctor's report as text: one line for a group without problems, and a paragraph for each problem. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import type { Colour, Paint } from "../../../base/paint.ts";
 import { count, listed } from "../../../base/words.ts";
 import { wrapped } from "../../../experiment/report/text.ts";
@@ -61,13 +60,13 @@ function groupLines({ name, findings }: Group, options: TextOptions): readonly s
 
 /** Groups findings with the same text. */
 function wellWords(findings: readonly Finding[]): string {
-  const alike = [...groupBy(findings, ({ what }) => what)];
+  const alike = [...Map.groupBy(findings, ({ what }) => what)];
   return alike.map(([what, each]) => `${listed([...new Set(each.map(({ where }) => where))])}: ${what}`).join("; ");
 }
 
 /** Merges findings with the same text, so that they are reported and counted once. */
 function merged(findings: readonly Finding[]): readonly Finding[] {
-  const alike = groupBy(findings, ({ condition, what, advice }) => JSON.stringify([condition, what, advice]));
+  const alike = Map.groupBy(findings, ({ condition, what, advice }) => JSON.stringify([condition, what, advice]));
   return [...alike.values()].flatMap((each) => {
     const [first] = each;
     const wheres = [...new Set(each.map(({ where }) => where))];

@@ -1,6 +1,5 @@
 /** The plan for removing boards, in words. `device/removal` makes the decisions. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import {
   drainingBoards,
   forecast,
@@ -44,7 +43,7 @@ export function obstacleText(obstacle: RemovalObstacle): string {
       return `Partitions can move only if all members run this version of Adrift. First start and update ${listed(obstacle.boards)}. A board that is switched off can be removed without that.`;
     case "blocked":
       return Array.from(
-        groupBy(obstacle.moves, cureOf),
+        Map.groupBy(obstacle.moves, cureOf),
         ([cure, moves]) => `The other boards cannot take over ${partitionsText(moves)}. ${cure}`,
       ).join("\n");
     case "unplannedLoss": {
@@ -76,7 +75,7 @@ function shortageNotes({ statuses, topics }: FullSurvey, boards: readonly string
 
 function lossNotes({ losses, dead }: RemovalPlan): readonly string[] {
   return Array.from(
-    groupBy(losses, ({ uncleanElections }) => uncleanElections),
+    Map.groupBy(losses, ({ uncleanElections }) => uncleanElections),
     ([isUnclean, partitions]) => {
       const holders = listed(dead.filter((board) => partitions.some(({ missing }) => missing.includes(board))));
       const loss = `Records are lost with ${holders}: no running member has all of ${partitionsText(partitions)}.`;

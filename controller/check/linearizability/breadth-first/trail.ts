@@ -1,6 +1,5 @@
 /** Records how a configuration was reached, so that its order can be verified. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import type { Plan, Step } from "../plan.ts";
 
 /** The steps that took effect, latest decision first. Configurations share their common past. */
@@ -16,7 +15,7 @@ export type Trail = {
 export function orderOf(trail: Trail, { steps }: Plan): readonly Step[] {
   const decisions: NonNullable<Trail>[] = [];
   for (let decision = trail; decision !== null; decision = decision.earlier) decisions.push(decision);
-  const unused = groupBy(steps.filter(({ group }) => group >= 0).reverse(), ({ group }) => group);
+  const unused = Map.groupBy(steps.filter(({ group }) => group >= 0).reverse(), ({ group }) => group);
   const order: Step[] = [];
   const sinceSetter: Step[] = [];
   for (const decision of decisions.reverse()) {

@@ -1,6 +1,5 @@
 /** Lab 11: a small cache that can be moved one message at a time. It calls the learner's rule when Adrift's cache would. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import type { Handlers, Node, Timer } from "../../../../device/node/index.ts";
 import type { Write } from "../../types.ts";
 import type { Rule } from "./cache-shop.ts";
@@ -109,7 +108,7 @@ export class CacheNode {
 
   #answer({ answered }: Leadership, writes: readonly Applied[]): void {
     answered.push(...writes);
-    for (const [key, { length }] of groupBy(writes, (write) => write.key))
+    for (const [key, { length }] of Map.groupBy(writes, (write) => write.key))
       this.#node.send("c1", { type: "ok", key, times: length });
   }
 

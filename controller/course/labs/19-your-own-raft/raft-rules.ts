@@ -1,6 +1,5 @@
 /** Labs 19 and 23: what a learner's Raft shows, what clients can ask of it, and the safety checks of the stages. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import { type Body, errorCodes, type Program } from "../../../../device/node/index.ts";
 import { hostOf } from "../../../../sim/nodes/node-host.ts";
 import { listed } from "../../../base/words.ts";
@@ -79,7 +78,7 @@ function entrySummary(item: unknown): string | undefined {
 }
 
 function review({ ids, world, calls: copies, skewed }: PlayedRun, stage: StageName): Violation | null {
-  const calls = [...groupBy(copies, ({ client }) => client).values()].flatMap(callsOfClient);
+  const calls = [...Map.groupBy(copies, ({ client }) => client).values()].flatMap(callsOfClient);
   const checked = checkReports({
     nodes: ids,
     // The checks excuse what the end of a run may have cut off. Here every turn is complete, so the end is moved away.
@@ -99,7 +98,7 @@ function review({ ids, world, calls: copies, skewed }: PlayedRun, stage: StageNa
 
 /** However often a request is sent, it is one call. It has the last answer before the client's next request. */
 function callsOfClient(sent: readonly PlayedCall[]): readonly Call[] {
-  const requests = [...groupBy(sent, ({ body }) => body.msg_id).values()];
+  const requests = [...Map.groupBy(sent, ({ body }) => body.msg_id).values()];
   return requests.flatMap(([first, ...retries], at) => {
     if (first === undefined || storeText(first) === null) return [];
     const { client, node, body: request, sentUs } = first;

@@ -1,6 +1,5 @@
 /** Reads the records of the event log: who led each partition, which records are lost or repeated, and why. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import type { EventLogEvent } from "../../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../../sim/services/event-log/settings.ts";
 import type { StoryLine } from "../../../base/story-line.ts";
@@ -32,7 +31,7 @@ export function analyse(events: readonly EventLogEvent[], run: AnalysedRun<Event
   const tally = tallyOf(run.history);
   const nameOf = (partition: number): string =>
     settings.partitions === 1 ? "the partition" : `partition ${partition}`;
-  const shown = [...groupBy(leaders, ({ partition }) => partition)].filter(([at]) => at < partitionsShown);
+  const shown = [...Map.groupBy(leaders, ({ partition }) => partition)].filter(([at]) => at < partitionsShown);
   const lossLines = tally.losses.map((loss) => lossLine(loss, leaders));
   const story = [
     ...shown.flatMap(([partition, spans]) => [

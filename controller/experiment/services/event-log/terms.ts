@@ -1,6 +1,5 @@
 /** Predicts from a run's settings and faults which acknowledged records may be lost, as docs/reference/files/workloads.md lists them. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import { defaultReplicationSettings, slownessOf } from "../../../../device/partitions/replication/settings.ts";
 import type { EventLogEvent, PartitionEvent } from "../../../../sim/services/event-log/events.ts";
 import type { EventLogSettings } from "../../../../sim/services/event-log/settings.ts";
@@ -196,7 +195,7 @@ function oldestDestroyedUs(trouble: Trouble, run: Run): number {
 /** For each partition, its roles at the start of a period, and their changes during it. */
 function rolesIn({ fromUs, toUs }: Period, { events }: Run): readonly (readonly PartitionEvent[])[] {
   const changes = events.filter((event) => event.kind === "partition").filter(({ atUs }) => atUs <= toUs);
-  return [...groupBy(changes, ({ partition }) => partition).values()].map((states) =>
+  return [...Map.groupBy(changes, ({ partition }) => partition).values()].map((states) =>
     states.filter((_, at) => (states[at + 1]?.atUs ?? toUs) >= fromUs),
   );
 }

@@ -1,6 +1,6 @@
 /** Measures at how many nodes each kind of request works while no fault has happened. */
 
-import { appendTo, groupBy } from "../../../../device/lists.ts";
+import { appendTo } from "../../../../device/lists.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import { type Call, endOf } from "../../../check/workloads/calls.ts";
 import { httpRoutesOf, isHttpRequest } from "../../../check/workloads/http-calls.ts";
@@ -22,7 +22,7 @@ export function byKind(calls: readonly Call[]): ReadonlyMap<string, readonly Cal
 /** The kinds that have succeeded among these calls, which must be in the order of their ends. */
 export function baselineOf(calls: readonly Call[]): readonly ServedKind[] {
   return [...byKind(calls)].flatMap(([kind, ofKind]) => {
-    const byNode = groupBy(ofKind, ({ node }) => node);
+    const byNode = Map.groupBy(ofKind, ({ node }) => node);
     const periods = [...byNode.values()].flatMap((ofNode) => periodOfService(ofNode) ?? []);
     const steady = periods.filter(({ hasFailed }) => !hasFailed);
     return periods.length === 0 ? [] : { kind, nodes: mostAtOnce(periods), steadyNodes: mostAtOnce(steady) };
@@ -37,7 +37,7 @@ export function readBaselineOf(sample: readonly Call[]): readonly ServedKind[] {
 /** The greatest numbers that any of these baselines has for each kind. */
 export function mergeBaselines(...baselines: readonly (readonly ServedKind[])[]): readonly ServedKind[] {
   return Array.from(
-    groupBy(baselines.flat(), ({ kind }) => kind),
+    Map.groupBy(baselines.flat(), ({ kind }) => kind),
     ([kind, same]) => ({
       kind,
       nodes: Math.max(...same.map(({ nodes }) => nodes)),

@@ -1,6 +1,5 @@
 /** Sends some final reads before the first fault, to find how many nodes answer them. They change nothing, and enter no history. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import { UserError } from "../../../base/shell.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
@@ -43,7 +42,7 @@ function readsSoFar({ readBack }: FinalParts["requests"]): readonly Body[] {
 
 /** Takes the kinds in turn. Few reads are repeated, since only then do the nodes' answers overlap in time. */
 function sampleOf(reads: readonly Body[]): readonly Body[] {
-  const kinds = [...groupBy(reads, (read) => kindsOf(read)[0]).values()];
+  const kinds = [...Map.groupBy(reads, (read) => kindsOf(read)[0]).values()];
   return Array.from({ length: sampleSize }, (_, at) => {
     const ofKind = kinds[at % kinds.length] ?? [];
     return ofKind[Math.floor(at / kinds.length) % ofKind.length] ?? [];

@@ -3,7 +3,7 @@
 import { existsSync, statSync } from "node:fs";
 import { basename, dirname, join, posix, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
-import { readTextFile } from "../../../../device/board/text-file.ts";
+import { skimTextFile } from "../../../../device/board/text-file.ts";
 import { codeBytesMax } from "../../../base/file-system.ts";
 import { goFilesIn } from "../go-build.ts";
 
@@ -133,5 +133,5 @@ function withoutComments(code: string): string {
 }
 
 function read(path: string): string {
-  return readTextFile(path, codeBytesMax);
+  return skimTextFile(path, codeBytesMax);
 }

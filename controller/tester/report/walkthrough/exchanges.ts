@@ -1,6 +1,6 @@
 /** Pairs the messages between nodes with their replies, and folds their repeats. */
 
-import { appendTo, countLeading, groupBy } from "../../../../device/lists.ts";
+import { appendTo, countLeading } from "../../../../device/lists.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { isHttpResponse } from "../../../check/workloads/http-calls.ts";
 import { bodyText } from "../../verdict/body-text.ts";
@@ -50,8 +50,8 @@ export function candidatesOf(exchanges: readonly Exchange[], anchorsUs: readonly
     const gap = countLeading(anchorsUs, (atUs) => atUs <= first.atUs);
     return [gap, first.by, first.message.dest, first.lost, first.message.body.type].join(" ");
   };
-  return [...groupBy(exchanges, kindOf).values()].flatMap((ofKind) => {
-    const contents = [...groupBy(ofKind, contentOf)];
+  return [...Map.groupBy(exchanges, kindOf).values()].flatMap((ofKind) => {
+    const contents = [...Map.groupBy(ofKind, contentOf)];
     return contents.flatMap(([content, equal], at) => {
       const isNew = !seen.has(content);
       seen.add(content);

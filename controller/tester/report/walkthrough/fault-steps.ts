@@ -1,6 +1,5 @@
 /** The steps of a run's faults, and the periods in which they held up a node. */
 
-import { groupBy } from "../../../../device/lists.ts";
 import { cableBetween, type NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { isOfSocket } from "../../verdict/socket-traffic.ts";
@@ -76,7 +75,7 @@ export function periodsOf(events: readonly NodeEvent[], nodes: readonly string[]
     const toUs = endOf(at, (each) => each.kind === "heal" && each.cable === event.cable);
     return { ...event, toUs };
   });
-  const together = groupBy(cuts, ({ atUs, toUs }) => `${atUs} ${toUs}`);
+  const together = Map.groupBy(cuts, ({ atUs, toUs }) => `${atUs} ${toUs}`);
   return [...stops, ...[...together.values()].flatMap((each) => cutPeriods(each, nodes))];
 }
 

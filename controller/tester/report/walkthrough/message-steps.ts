@@ -1,6 +1,6 @@
 /** Chooses the messages between nodes that a walkthrough shows. Most are routine, such as heartbeats. */
 
-import { countLeading, groupBy } from "../../../../device/lists.ts";
+import { countLeading } from "../../../../device/lists.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
@@ -76,7 +76,7 @@ function scoring(
   const relevant = calls.filter(
     (call) => !call.isFinal || focus.wrong.includes(call) || !wrongRequests.has(keyOf(call.request)),
   );
-  const requests = groupBy(
+  const requests = Map.groupBy(
     all.filter(({ by }) => isClient(by)),
     ({ message }) => message.dest,
   );

@@ -1,6 +1,6 @@
 /** Gives each step of a walkthrough the lines that the nodes printed in it, and until the next step. */
 
-import { appendTo, countLeading, groupBy } from "../../../../device/lists.ts";
+import { appendTo, countLeading } from "../../../../device/lists.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { LogLine } from "../../run/result.ts";
 import { logText } from "./log-text.ts";
@@ -17,7 +17,7 @@ export function withLogs(steps: readonly Step[], lines: readonly LogLine[], endU
   for (const line of lines)
     if (line.atUs <= endUs && !isRuntimeFrame(line.line)) appendTo(byStep, placeOf(steps, line), line);
   return steps.map((step, at) => {
-    const ofNodes = groupBy(byStep.get(at) ?? [], ({ node }) => node);
+    const ofNodes = Map.groupBy(byStep.get(at) ?? [], ({ node }) => node);
     const log = [...ofNodes.values()].flatMap(condensed).sort((one, other) => one.atUs - other.atUs);
     return log.length === 0 ? step : { ...step, log };
   });

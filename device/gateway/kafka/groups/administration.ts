@@ -1,6 +1,5 @@
 /** DescribeGroups, ListGroups and DeleteGroups. */
 
-import { decodeBase64 } from "../../../base64.ts";
 import { groupLimits, isName, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
 import { type ErrorCode, errors, type ResponseInput } from "../codec/index.ts";
 import type { Epoch } from "./epoch.ts";
@@ -27,7 +26,7 @@ export function describeGroups(epoch: Epoch, ids: readonly string[]): ResponseIn
       clientId: member.clientId,
       clientHost: `/${member.address}`,
       metadata: isStable ? metadataOf(member, protocol) : new Uint8Array(0),
-      assignment: decodeBase64(isStable ? member.assignment : ""),
+      assignment: Uint8Array.fromBase64(isStable ? member.assignment : ""),
     }));
     const protocolName = isStable ? protocol : "";
     return { error: errors.none, groupId, state: group.state, protocolType, protocolName, members };

@@ -5,7 +5,6 @@
  * requests are answered only when nothing is left to store, so a successor has all that any member has received.
  */
 
-import { decodeBase64, encodeBase64 } from "../../../base64.ts";
 import { groupLimits, type Member, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
 import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
@@ -248,7 +247,7 @@ export class Group {
       return;
     }
     for (const { session, bytes } of parts)
-      this.sessions.replace(session, { ...session.member, assignment: encodeBase64(bytes) });
+      this.sessions.replace(session, { ...session.member, assignment: bytes.toBase64() });
     this.#state = "Stable";
     this.#store();
   }
@@ -282,7 +281,7 @@ export class Group {
     for (const session of this.sessions.all) {
       if (session.join !== null) session.answerJoin(this.#joinResponse(session.member), nowUs);
       if (session.sync !== null && this.#state === "Stable")
-        session.answerSync({ error: errors.none, assignment: decodeBase64(session.member.assignment) }, nowUs);
+        session.answerSync({ error: errors.none, assignment: Uint8Array.fromBase64(session.member.assignment) }, nowUs);
     }
   }
 

@@ -1,6 +1,5 @@
 /** Members as the machine stores them: their bytes, their protocols and their sizes. */
 
-import { decodeBase64, encodeBase64 } from "../../../base64.ts";
 import { type Member, type Membership, memberBytesOf } from "../../../machine/groups/index.ts";
 import { type RequestBody, subscriptionPayload } from "../codec/index.ts";
 import type { Caller } from "./host.ts";
@@ -16,7 +15,7 @@ export function memberOf(id: string, request: RequestBody<"joinGroup">, caller: 
     sessionTimeoutMs,
     // A shorter rebalance would remove the members before their next heartbeat.
     rebalanceTimeoutMs: rebalanceTimeoutMs >= 1_000 ? rebalanceTimeoutMs : sessionTimeoutMs,
-    protocols: protocols.map(({ name, metadata }) => [name, encodeBase64(metadata)]),
+    protocols: protocols.map(({ name, metadata }) => [name, metadata.toBase64()]),
     assignment: "",
   };
 }
@@ -29,7 +28,7 @@ export function shortClientId({ clientId }: Caller<never>): string {
 
 /** A member's metadata for a protocol. */
 export function metadataOf({ protocols }: Member, protocol: string): Uint8Array {
-  return decodeBase64(protocols.find(([name]) => name === protocol)?.[1] ?? "");
+  return Uint8Array.fromBase64(protocols.find(([name]) => name === protocol)?.[1] ?? "");
 }
 
 /** The size of a member without its assignment. */

@@ -1,6 +1,5 @@
 /** The invariants of consumer groups, on the steps that the machine `groups` has accepted. */
 
-import { decodeBase64 } from "../../../../device/base64.ts";
 import { assignmentPayload } from "../../../../device/gateway/kafka/codec/index.ts";
 import type { Commit, Member, Membership, Step } from "../../../../device/machine/groups/index.ts";
 import { nameOf } from "../../../../device/partitions/index.ts";
@@ -89,6 +88,6 @@ function clientOf(id: string): string {
 
 /** The partitions that a member must read. */
 function partitionsOf({ assignment }: Member): readonly (readonly [topic: string, partition: number])[] {
-  const topics = assignmentPayload.decode(decodeBase64(assignment))?.topics ?? [];
+  const topics = assignmentPayload.decode(Uint8Array.fromBase64(assignment))?.topics ?? [];
   return topics.flatMap(({ name, partitions }) => partitions.map((partition) => [name, partition] as const));
 }

@@ -1,7 +1,6 @@
 /** The locks at one moment: their holders, their queues, the clients that only believe to hold one, and the protected writes. */
 
 import { isList } from "../../../../../device/json.ts";
-import { groupBy } from "../../../../../device/lists.ts";
 import type {
   Claim,
   CoordinationEvent,
@@ -34,7 +33,7 @@ export function locksOf(state: CoordinationState): readonly (readonly Contender[
   const queued = queuedNodes(state);
   const isGone = (path: string): boolean => !queued.has(path) && (state.lost !== null || state.deleted.has(path));
   const gone = [...claims].flatMap(([client, { path }]) => (isGone(path) ? [[path, client] as const] : []));
-  const byFolder = groupBy([...queued, ...gone], ([path]) => path.slice(0, path.lastIndexOf("/")));
+  const byFolder = Map.groupBy([...queued, ...gone], ([path]) => path.slice(0, path.lastIndexOf("/")));
   const latest = new Map([...sessions.values()].map((session) => [session.client, session]));
   return [...byFolder.values()].map((nodes) =>
     nodes.map(([path, client], place): Contender => {

@@ -1,6 +1,5 @@
 /** The event log at one moment, derived from the events of a run. */
 
-import { groupBy } from "../../../../../device/lists.ts";
 import type {
   AssignedEvent,
   EventLogEvent,
@@ -169,7 +168,7 @@ export class EventLogState {
       this.#add(next);
       this.#count += 1;
     }
-    const answers = groupBy(film === undefined ? [] : answersUntil(film, atUs, { op: "send" }), ({ key }) => key);
+    const answers = Map.groupBy(film === undefined ? [] : answersUntil(film, atUs, { op: "send" }), ({ key }) => key);
     for (const partition of this.partitions.values()) {
       const log = showName(logOf(partition.roles.topic, partition.roles.partition));
       partition.align(answers.get(log) ?? [], isAcksAll(film));

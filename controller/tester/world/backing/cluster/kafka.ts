@@ -1,6 +1,6 @@
 /** Kafka on the simulated boards. */
 
-import { decompressors, prepareDecompressors } from "../../../../../device/board/gateways/decompressors.ts";
+import { decompressors } from "../../../../../device/board/gateways/decompressors.ts";
 import { kafka } from "../../../../../device/gateway/kafka/protocol.ts";
 import { GroupsMachine } from "../../../../../device/machine/groups/index.ts";
 import { TopicsMachine } from "../../../../../device/machine/topics/index.ts";
@@ -9,8 +9,7 @@ import { firstRequest } from "../kafka-settings.ts";
 import { machineOf, type Offer } from "./offer.ts";
 
 /** A topic is created at its first use, with one partition and a replica on each board. */
-export async function loadOffer(): Promise<Offer> {
-  await prepareDecompressors();
+export function loadOffer(): Offer {
   return {
     service: "kafka",
     machines: [() => new TopicsMachine(), () => new GroupsMachine()],

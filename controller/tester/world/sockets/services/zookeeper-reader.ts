@@ -1,6 +1,5 @@
 /** Reads along on a connection to ZooKeeper. */
 
-import { decodeBase64 } from "../../../../../device/base64.ts";
 import { decodeConnected, decodeMessage, readStat } from "../../../../../device/gateway/zookeeper/client-codec.ts";
 import type { RecordReader } from "../../../../../device/gateway/zookeeper/records.ts";
 import { decodeConnect, decodeRequest, type RequestBody } from "../../../../../device/gateway/zookeeper/request.ts";
@@ -104,7 +103,7 @@ function describe(body: RequestBody): Described {
 /** Such as `create /leader "n0" (ephemeral)`, or `setData /count "2" (any version)`. */
 function operationText(operation: Operation): string {
   const data = "data" in operation ? operation.data : null;
-  const value = data ? ` ${stringText(typeof data === "string" ? data : decodeBase64(data.base64))}` : "";
+  const value = data ? ` ${stringText(typeof data === "string" ? data : Uint8Array.fromBase64(data.base64))}` : "";
   const details =
     operation.op === "create"
       ? [operation.kind, operation.sequential && "sequential"].filter(Boolean).join(", ")
