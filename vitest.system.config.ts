@@ -1,3 +1,4 @@
+import { delimiter } from "node:path";
 import { defineConfig } from "vitest/config";
 import { groups } from "./test/groups.ts";
 import { nativeModules } from "./test/native-modules.ts";
@@ -18,7 +19,7 @@ const usual = {
     // With this variable, a board's Node 20 would first parse all certificates, which takes 70 ms.
     NODE_EXTRA_CA_CERTS: "",
     // Debian keeps programs such as mosquitto in folders that only root has in its PATH.
-    PATH: `${process.env["PATH"]}:/usr/sbin:/sbin`,
+    PATH: [process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter),
   },
   // Deadlines only end what hangs: a test must also pass on a machine that is busy with other work.
   expect: { poll: { timeout: 120_000, interval: 10 } },

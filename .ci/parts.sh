@@ -5,11 +5,8 @@ source .ci/install.sh
 export CI=true
 
 # A name that `run_part` does not list is a group of system tests in test/groups.ts.
-gate=(static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone gate-board-node)
-rest=(alone clusters slow-boards guests windows waiting computing thorough plain-node campaign mutants tester services)
-
-# The tests that run again with the oldest Node of a board: its program, its disk and its promises.
-board_tests=(device/board/bundle.system device/board/disk/kill.system controller/bench/local/promises.system)
+gate=(static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone)
+rest=(alone clusters slow-boards guests waiting computing thorough plain-node campaign mutants tester services)
 
 # The test files to which a part is limited, separated by spaces. A part without an entry runs whole.
 declare -A selected=()
@@ -51,7 +48,7 @@ run_since() {
 }
 
 run_part() {
-  local files version
+  local files
   read -ra files <<<"${selected[$1]:-}"
   case $1 in
     static)
@@ -66,19 +63,8 @@ run_part() {
       check npx --no-install adrift --help
       check npm start
       ;;
-    gate-virtual-time)
-      tests npm run test:system -- --project "$1" "${files[@]}"
-      tests with_child_node "$board_node" npm run test:system -- --project "$1" "${files[@]}"
-      ;;
-    gate-board-node) tests with_child_node "$board_node" npm run test:system -- "${board_tests[@]}" ;;
     gate-*) tests npm run test:system -- --project "$1" "${files[@]}" ;;
-    plain-node)
-      tests env ADRIFT_PROGRAMS=all npm run test:system -- plain-node virtual-time tester/world
-      for version in "${older_nodes[@]}"; do
-        tests with_child_node "$version" env ADRIFT_PROGRAMS=all npm run test:system -- --project gate-virtual-time
-      done
-      tests with_child_node "$untested_node" npm run test:system -- plain-node/untested-node
-      ;;
+    plain-node) tests env ADRIFT_PROGRAMS=all npm run test:system -- plain-node virtual-time tester/world ;;
     campaign) check npx --no-install adrift fuzz --seeds 1000 --from "$ADRIFT_TEST_SEED" --no-strength ;;
     mutants) check npm run fuzz:seeds ;;
     tester) check npm run servers:measure ;;

@@ -23,7 +23,10 @@ execFileSync(process.execPath, [compiler, "-p", join(root, "scripts/tsconfig.bui
 });
 removeUnusedDeclarations();
 for (const top of ["device", "hardware", "sim", "controller"]) {
-  cpSync(join(root, top), join(dist, top), { recursive: true, filter: isReadAtRunTime });
+  cpSync(join(root, top), join(dist, top), {
+    recursive: true,
+    filter: (path) => isReadAtRunTime(path.replaceAll("\\", "/")),
+  });
 }
 cpSync(join(root, "docs/labs"), join(dist, "docs/labs"), { recursive: true, filter: isForUsers });
 copyProgramsOfQuestions();

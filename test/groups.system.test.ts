@@ -93,8 +93,7 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     { selection: "true", parts: "static quick demo:" },
     {
       selection: "echo slow a; false",
-      parts:
-        "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone gate-board-node:",
+      parts: "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone:",
     },
   ])("given --since, when the selection is `$selection`, then it runs $parts", ({ selection, parts }) => {
     const standIns = `install_dependencies() { :; }; npx() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;

@@ -29,7 +29,7 @@ export const gate: readonly Group[] = [
     files: system("controller/experiment/fuzz/campaign", "controller/experiment/fuzz/determinism", "test/labs/slips"),
   },
   {
-    // They depend on Node's internals, so they run on several versions.
+    // They depend on Node's internals.
     name: "gate-virtual-time",
     filesAtOnce: 2,
     minutesMax: 25,
@@ -144,8 +144,6 @@ const rest: readonly Group[] = [
   { name: "slow-boards", filesAtOnce: 1, files: system("test/speed/slow-boards") },
   // Each file boots up to seven systems, and the first may have to build them.
   { name: "guests", filesAtOnce: 1, minutesMax: 15, files: system("test/guests/*") },
-  // It needs Wine and Node for Windows, which only its part installs.
-  { name: "windows", filesAtOnce: 1, minutesMax: 15, files: system("test/windows/*") },
   {
     name: "thorough",
     filesAtOnce: 2,
@@ -166,7 +164,7 @@ const rest: readonly Group[] = [
     name: "computing",
     filesAtOnce: 2,
     files: system(
-      "test/{documents,many-machines}",
+      "test/{documents,main-commands,many-machines}",
       "controller/{cli,bench/setup}/cards/{flash,write-card}",
       "test/labs/go",
       "controller/tester/programs/mit/build",

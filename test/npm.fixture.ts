@@ -1,8 +1,8 @@
 /** Packs and installs the package as a user does. */
 
-import { execFileSync } from "node:child_process";
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
+import spawn from "cross-spawn";
 import { inject } from "vitest";
 import { builtPackage } from "../controller/base/command.fixture.ts";
 
@@ -46,10 +46,7 @@ export function install(project: string, ...args: readonly string[]): void {
 
 /** Runs a program and returns its standard output. If it fails, the error contains all output. */
 export function runIn(cwd: string, command: string, options: readonly string[]): string {
-  try {
-    return execFileSync(command, options, { cwd, env: userEnv, encoding: "utf8", stdio: "pipe" });
-  } catch (error) {
-    const { stdout = "", stderr = "" } = error as { stdout?: string; stderr?: string };
-    throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
-  }
+  const { error, status, stdout, stderr } = spawn.sync(command, options, { cwd, env: userEnv, encoding: "utf8" });
+  if (status !== 0) throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
+  return stdout;
 }

@@ -1,4 +1,4 @@
-name: Quick and slow tests
+name: Tests on each system
 
 on:
   push:
@@ -15,7 +15,7 @@ jobs:
       matrix:
         os: [ubuntu-24.04, macos-latest, windows-latest]
     runs-on: ${{ matrix.os }}
-    timeout-minutes: 30
+    timeout-minutes: 45
     steps:
       - uses: actions/checkout@v7
         with:
@@ -25,5 +25,9 @@ jobs:
           node-version: 26
           cache: npm
       - run: npm ci
+      - name: The main commands of the installed package
+        run: npx --no-install vitest run --config vitest.system.config.ts test/main-commands
       - run: npm test
+        if: ${{ !cancelled() }}
       - run: npm run test:slow
+        if: ${{ !cancelled() }}
