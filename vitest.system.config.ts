@@ -18,6 +18,8 @@ const usual = {
   env: {
     // With this variable, a board's Node 20 would first parse all certificates, which takes 70 ms.
     NODE_EXTRA_CA_CERTS: "",
+    // A test that has no mirror of its own fails, and does not download from nodejs.org.
+    NODEJS_ORG_MIRROR: "no-mirror:",
     // Debian keeps programs such as mosquitto in folders that only root has in its PATH.
     PATH: [process.env["PATH"], "/usr/sbin", "/sbin"].join(delimiter),
   },

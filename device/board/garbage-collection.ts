@@ -18,10 +18,10 @@ const largeHeapBytes = 100_000_000;
 /** The garbage that may gather between two full collections, unless the board is small. It includes the bytes of messages. */
 const garbageBytesMax = 32_000_000;
 
-/** The space for new objects exists twice. Node 20 lets it grow to this size under load, and later versions to 64 MB. */
+/** The space for new objects exists twice. By default, it grows to 64 MB under load. */
 const newSpaceBytesMax = 16_000_000;
 
-/** Small buffers are slices of a shared block, and each keeps its whole block alive. This is Node 20's size. Node 26 takes 64 KiB. */
+/** Small buffers are slices of a shared block, and each keeps its whole block alive. By default, a block has 64 KiB. */
 const smallPoolBytes = 8_192;
 
 /** Adapts the collector to the board's memory, and from then on to the size of its heap. */

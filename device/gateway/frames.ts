@@ -83,9 +83,8 @@ export class FrameSplitter {
 
 /**
  * Releases the memory of `bytes` at once. Nothing else may refer to it. Left to the collector, the buffers of frames that
- * clients never finish gather to several times a board's limit for them. Node 20 has no `transfer`, but collects earlier.
+ * clients never finish gather to several times a board's limit for them.
  */
 function free(bytes: Uint8Array<ArrayBuffer>): void {
-  const buffer: ArrayBuffer & { transfer?(length: number): ArrayBuffer } = bytes.buffer;
-  if (bytes !== nothing) buffer.transfer?.(0);
+  if (bytes !== nothing) bytes.buffer.transfer(0);
 }

@@ -4,7 +4,6 @@
 admin=adrift-admin
 
 over_ssh() {
-  new_files="Add --node ARCHIVE."
   new_system="Write the current Raspberry Pi OS Lite (64-bit) to its card, with Raspberry Pi Imager."
   other_node="Name another archive with --node."
   check_writable
@@ -20,7 +19,6 @@ over_ssh() {
 # Installs the files of a folder. It leaves the system's own settings alone, and deletes no data.
 adopt() {
   card=$1
-  trap 'rm -rf "$unpacked"' EXIT
   (cd "$card" && sha256sum --check --quiet --strict SHA256SUMS)
   if [ ! -e "$root/run/systemd/timesync/synchronized" ]; then set_clock; fi
   prepare_node
@@ -30,7 +28,7 @@ adopt() {
   place keys/authority.pem /var/lib/adrift-authority.pem
   sync
   install_service
-  install_node
+  if [ -n "$archive" ]; then install_node; fi
   install_board
   if [ -f "$card/founds" ] && [ ! -e "$root/var/lib/adrift/log" ]; then create_first_log; fi
   sync

@@ -5,8 +5,8 @@
 # It reports errors on the console, in the journal, by SOS on the green LED, and in adrift-failed.txt on the boot partition, which
 # any laptop can read.
 #
-# "adrift adopt" runs the same installation on a running system, with storage.sh and adopt.sh in front of this text, and shows the
-# errors itself.
+# "adrift adopt" runs the same installation on a running system, with storage.sh, node.sh and adopt.sh in front of this text, and
+# shows the errors itself.
 set -eu
 umask 022
 export PATH=/usr/sbin:/usr/bin:/sbin:/bin
@@ -19,18 +19,12 @@ done
 card=$boot/adrift
 failed=$boot/adrift-failed.txt
 backups=$root/var/backups/adrift
-unpacked=$root/opt/adrift/node.new
-node_lowest=20.19
 # Cards that only join would never form a cluster.
 unless_new="If the cluster has never run, write all cards, with --found instead of --join."
-new_files="Write the card again: \"adrift flash BOARD --node ARCHIVE --drive DRIVE --join\". $unless_new"
-new_system="Write the card again, with the current Raspberry Pi OS Lite (64-bit): \"adrift flash BOARD --image FILE --node ARCHIVE --drive DRIVE --join\". $unless_new"
+new_files="Write the card again: \"adrift flash BOARD --drive DRIVE --join\". $unless_new"
+new_system="Write the card again, with the current Raspberry Pi OS Lite (64-bit): \"adrift flash BOARD --image FILE --drive DRIVE --join\". $unless_new"
+other_node="Write the card again, with an archive of Node from nodejs.org: \"adrift flash BOARD --node ARCHIVE --drive DRIVE --join\". $unless_new"
 retry="The board tries again by itself. If its card is full, delete files on it."
-other_node="Take Node 24 as the ARCHIVE. $new_system"
-if [ -f "$boot/adrift.image" ]; then
-  new_files="This image has its own Node, so write the card again without an archive: \"adrift flash BOARD --drive DRIVE --join\". $unless_new"
-  other_node=$new_files
-fi
 # Exit statuses by which a step ends, and which none of its programs uses.
 status_explained=111
 status_replaced=112
@@ -79,6 +73,7 @@ first_boot() {
   make_reachable
   check_files '.*'
   . "$card/storage.sh"
+  . "$card/node.sh"
   check_system
   check_former_data
   set_clock
@@ -91,7 +86,7 @@ first_boot() {
   keep_copies /etc/fstab /etc/adrift/board.yaml
   install_service
   install_system_settings
-  install_node
+  if [ -n "$archive" ]; then install_node; fi
   install_board
   create_log
   run systemctl enable adrift.service adrift-link.service
@@ -130,7 +125,8 @@ check_system() {
   case $(os_release VERSION_ID) in
     [0-9] | 10 | 11) fail "This is Raspberry Pi OS Bullseye or an older one, but a board needs Bookworm or a newer one. $new_system" ;;
   esac
-  problem=$(storage_problem "$root/var/lib/adrift")
+  problem=$(node_problem)
+  problem=${problem:-$(storage_problem "$root/var/lib/adrift")}
   problem=${problem:-$(link_problem "$root/var/lib/adrift")}
   if [ -n "$problem" ]; then fail "$problem"; fi
   if [ "$(run findmnt -no FSTYPE "$root/" || true)" = overlay ]; then
@@ -237,51 +233,16 @@ append_line() {
   printf '%s\n' "$2" >>"$root$1"
 }
 
-# Sets $node to the copy on the card, or the installed one, or the one from the system's packages. It replaces nothing, so after
-# a failure a used card still runs its board.
+# Unpacks the card's $archive of Node, which a card lacks only if the system has Adrift's Node. It replaces nothing, so after a failure
+# a used card still runs its board.
 prepare_node() {
-  rm -rf "$unpacked"
-  if [ -f "$card/node.tar.xz" ] || [ -f "$card/node.tar.gz" ]; then
-    install -d "$unpacked"
-    # The C headers are a third of Node. On Adrift's own image, the event log needs that space.
-    errors=$(tar -xf "$card"/node.tar.?z -C "$unpacked" --no-same-owner --no-same-permissions --strip-components=1 --exclude=include/node 2>&1) ||
-      fail "The copy of Node on the card cannot be unpacked ($(echo "$errors" | grep -m 1 .)). If the card is full, deleting files on it is enough. $other_node"
-    node=$unpacked/bin/node
-  elif [ -f "$card/node-path" ]; then
-    node=$(cat "$card/node-path")
-  else
-    if ! run command -v node >/dev/null; then
-      say "installing Node from the system's packages"
-      wait_for_apt
-      { run apt-get update -q && run env DEBIAN_FRONTEND=noninteractive apt-get install -yq --no-install-recommends nodejs; } ||
-        fail "Node could not be installed from the system's packages. Connect the board to the Internet, or give it an archive of Node. $new_files"
-    fi
-    node=$(run command -v node)
+  archive=$(find "$card" -name 'node.tar.?z')
+  if [ -z "$archive" ]; then
+    own_node_version >/dev/null || fail "This system has no Node $node_major that runs. $other_node"
+    return
   fi
-  version=$("$node" --version) ||
-    fail "Node does not run here. Either this is a 32-bit system, or this Node is too new for it. $other_node"
-  if [ "$(printf '%s\n' "$node_lowest" "${version#v}" | sort -V | head -n 1)" != "$node_lowest" ]; then
-    fail "Node is $version here, and a board needs $node_lowest or later. $new_files"
-  fi
-}
-
-# The network has just been restarted, and the owner's commands in cloud-init may need apt's lock.
-wait_for_apt() {
-  run nm-online --quiet 2>/dev/null || true
-  for _ in $(seq 60); do
-    if [ "$(run systemctl is-active cloud-final.service)" != activating ]; then return; fi
-    sleep 2
-  done
-}
-
-install_node() {
-  install -d "$root/opt/adrift/bin"
-  if [ -d "$unpacked" ]; then
-    rm -rf "$root/opt/adrift/node"
-    mv "$unpacked" "$root/opt/adrift/node"
-    node=../node/bin/node
-  fi
-  ln -sfn "$node" "$root/opt/adrift/bin/node"
+  trap discard_node EXIT
+  problem=$(unpack_node "$archive" 2>&1) || fail "$problem $other_node"
 }
 
 # Installs the board's program, configuration and keys. Only the board's group can read the keys.
@@ -468,7 +429,6 @@ fail() {
 
 report() {
   set +e
-  rm -rf "$unpacked"
   printf '%s\n' "$1" >"$failed"
   sync
   say "$1"

@@ -13,6 +13,8 @@ import {
 } from "../../controller/bench/setup/cards/stock-card.fixture.ts";
 import { judgeExpiry } from "../../controller/bench/setup/doctor/expiry.ts";
 import { checkKeys } from "../../controller/bench/setup/doctor/keys.ts";
+import { useNodeMirror } from "../../controller/bench/setup/node/mirror.fixture.ts";
+import { nodeArchive } from "../../controller/bench/setup/node/node-archive.fixture.ts";
 import { expiryMsOf } from "../../device/mqtt/expiry.ts";
 import { parseBench } from "../../hardware/bench.ts";
 import { lacks } from "../parts.fixture.ts";
@@ -26,9 +28,10 @@ const bench = parseBench(benchText, "bench.yaml");
 const blanks = { BOARD: "pi-1", FILE: "stock.img", ARCHIVE: "node.tar.gz", DRIVE: "card" };
 const files = "root/boot/firmware/adrift";
 const data = "root/var/lib/adrift/entries";
-const node = "node-v22.1.0-linux-arm64";
+const node = "node-v26.1.0-linux-arm64";
 const { signal } = new AbortController();
 
+useNodeMirror();
 let user: User;
 
 /** Follows the advice, and puts the card into its board. A mark on the card shows whether its root partition has survived. */
@@ -37,6 +40,7 @@ async function flash(message: string, board = "pi-1"): Promise<void> {
   user.sh(`if [ "$(tail -c 4 card)" != used ]; then rm -rf root; fi
     printf used | dd of=card bs=1 seek=${imageBytes - 4} conv=notrunc
     rm -rf ${files}; mkdir -p root/boot/firmware root/etc; touch root/etc/fstab root/etc/hosts
+    install -D /dev/null root/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1
     mcopy -s -i card@@${bootStartBytes} ::/adrift root/boot/firmware`);
 }
 
@@ -47,24 +51,18 @@ function boot(): string {
   return status === 0 ? "" : user.read("root/boot/firmware/adrift-failed.txt");
 }
 
-function packNode(archive: string, script: string): void {
-  user.write(`${node}/bin/node`, `#!/bin/sh\n${script}\n`);
-  user.sh(`chmod +x ${node}/bin/node; tar -czf ${archive} ${node}`);
-}
-
 describe.skipIf(lacks("mcopy"))("given a card that was written as init advises", () => {
   beforeEach(async () => {
     user = new User();
     user.write("bench.yaml", benchText);
     makeStockImage(user.path("stock.img"), cloudInitFiles);
-    packNode("node.tar.gz", "echo v22.1.0");
+    user.write("node.tar.gz", nodeArchive(node));
     user.write("card", "");
     // The fields of the real lsblk, which controller/bench/setup/cards/drives.system.test.ts runs with the same parser.
     const reader = { type: "disk", model: null, vendor: null, rm: true, hotplug: true, ro: false, tran: "usb" };
     const drive = { ...reader, path: user.path("card"), size: imageBytes, label: null, mountpoints: [] };
     user.standIn("lsblk", `echo '${JSON.stringify({ blockdevices: [drive] })}'`);
-    // The board has no Node of its own, and no Internet. The status 100 is from apt-get(8), "Diagnostics".
-    user.standIn("on-board", 'case "$1" in command) exit 1 ;; apt-get) exit 100 ;; esac');
+    user.standIn("on-board", `echo "$*" >>${user.path("acts")}`);
     await flash(await user.type("init", 0));
   });
   afterEach(() => user.leave());
@@ -81,9 +79,9 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     ["32-bit system", system("ID=raspbian\n")],
     ["Bullseye", system("VERSION_ID=11\n")],
     ["cannot be unpacked", otherNode((archive) => user.write(archive, "garbage"))],
-    ["could not be installed", otherNode((archive) => user.remove(archive))],
-    ["Node does not run", otherNode((archive) => packNode(archive, "exit 1"))],
-    ["Node is v18", otherNode((archive) => packNode(archive, "echo v18.0.0"))],
+    ["has no Node 26", otherNode((archive) => user.remove(archive))],
+    ["Node does not run", otherNode((archive) => user.write(archive, nodeArchive(node, "exit 1")))],
+    ["Node is v24", otherNode((archive) => user.write(archive, nodeArchive(node, "echo v24.0.0")))],
   ])("when its first boot reports '%s', then it boots after the advised flash", async (fault, harm) => {
     harm();
     const message = boot();
@@ -92,24 +90,17 @@ describe.skipIf(lacks("mcopy"))("given a card that was written as init advises",
     expect(boot()).toBe("");
   });
 
-  test("when a used card with Adrift's image cannot unpack Node, then its board stays, and the advice needs no archive", async () => {
+  test("when a used card cannot unpack Node, then its board stays, and the advice keeps its data", async () => {
     expect(boot()).toBe("");
-    user.sh(
-      `touch root/boot/firmware/adrift.image; mcopy -i card@@${bootStartBytes} root/boot/firmware/adrift.image ::`,
-    );
     user.write(data, "entries");
     await flash(judgeExpiry("pi-1", "board", 0)[0]?.advice ?? "");
     otherNode((archive) => user.write(archive, "garbage"))();
-    user.standIn(
-      "on-board",
-      `echo "$*" >>${user.path("acts")}; if [ "$1" = command ]; then echo ${process.execPath}; fi`,
-    );
+    user.remove("acts");
     const message = boot();
     expect(message).toContain("cannot be unpacked");
     expect(user.read("acts")).not.toContain("adrift.service");
     user.sh("root/opt/adrift/bin/node && test ! -e root/opt/adrift/node.new");
     await flash(message);
-    expect(existsSync(user.path(`${files}/node.tar.gz`))).toBe(false);
     expect([boot(), user.read(data)]).toEqual(["", "entries"]);
   });
 

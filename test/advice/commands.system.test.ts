@@ -5,6 +5,7 @@ import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest"
 import { noteCall } from "../../controller/base/advice.ts";
 import { cloudInitFiles, makeStockImage, skipsCards } from "../../controller/bench/setup/cards/stock-card.fixture.ts";
 import { checkKeys } from "../../controller/bench/setup/doctor/keys.ts";
+import { nodeArchive } from "../../controller/bench/setup/node/node-archive.fixture.ts";
 import { hopeless } from "../../controller/check/hard-history.fixture.ts";
 import { parseBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
 import { messageOf } from "../../device/errors.ts";
@@ -192,7 +193,8 @@ test.skipIf(skipsCards)(
     user.write(file, "boards: 1\nbrokers: [{ name: hub, address: 192.0.2.0 }]\n");
     makeStockImage(user.path("stock.img"), cloudInitFiles);
     const next = commandsIn(await user.type("init 'my rack'", 0)).join();
-    const flash = next.replace("FILE --node ARCHIVE --drive DRIVE", "stock.img --out card.img --yes");
+    user.write("node.tar.gz", nodeArchive("node-v26.1.0-linux-arm64"));
+    const flash = next.replace("FILE --drive DRIVE", "stock.img --node node.tar.gz --out card.img --yes");
     const message = await user.type(flash, 64);
     user.edit(file, "0.2.0", "0.2.1");
     await user.follow(message);

@@ -19,19 +19,31 @@ describe.skipIf(lacks(...homeParts))("three Pis that already run, as in hardware
   const home = useHome(boards);
   const onAll = (script: string) => Promise.all(boards.map((name) => home.guest(name).sh(script)));
   let before: readonly string[];
-  let mirror: string;
+  let noMirror: string;
 
   beforeAll(async () => {
     const key = home.ownersKey();
     await Promise.all(boards.map((hostname) => home.startOwned({ hostname, user: "pi", key })));
     await home.guest("two").sh("apt-get update && apt-get install -y nodejs");
     await home.guest("three").sh("echo 'AllowUsers pi' >>/etc/ssh/sshd_config; systemctl restart ssh");
-    mirror = `NODEJS_ORG_MIRROR=${home.mirrorNode()}`;
+    noMirror = `NODEJS_ORG_MIRROR=${home.mirrorNode()}/missing`;
     before = await onAll(ownersSettings);
   });
 
+  test("without libatomic, or when the download fails, then nothing is changed", async () => {
+    const one = home.guest("one");
+    const library = (await one.sh("ls /usr/lib/*/libatomic.so.1")).trim();
+    await one.sh(`mv ${library} /root`);
+    expect((await home.attempt(adopt)).screen).toMatch(/one\.local.*"sudo apt-get install libatomic1"/s);
+    await one.sh(`mv /root/libatomic.so.1 ${library}`);
+    const { status, screen } = await home.attempt(`${noMirror} ${adopt}`);
+    expect([status, screen]).toEqual([1, expect.stringMatching(/404.*--node FILE/)]);
+    expect(await onAll("ls /opt")).toEqual(["", "", ""]);
+    expect(await home.type("ls")).not.toMatch(/bench|keys/);
+  });
+
   test("adopt asks for sudo's password without showing it, and keeps the owner's settings", async () => {
-    const screen = await home.type(`${mirror} ${adopt}`);
+    const screen = await home.type(adopt);
     expect(screen).toContain("sudo password for pi@one.local");
     expect(screen).not.toContain(password);
     expect(await onAll(ownersSettings)).toEqual(before);
@@ -39,12 +51,17 @@ describe.skipIf(lacks(...homeParts))("three Pis that already run, as in hardware
     expect([password, "PRIVATE KEY"].filter((secret) => journals.includes(secret))).toEqual([]);
   });
 
+  test("each board runs Adrift's own Node, also beside the system's Node 20", async () => {
+    const running = await onAll('readlink "/proc/$(systemctl show -P MainPID adrift)/exe"; /opt/adrift/bin/node -v');
+    expect(running).toEqual(boards.map(() => `/opt/adrift/node/bin/node\n${process.version}\n`));
+  });
+
   test("the first experiment is valid, with cables that a person pulls", () => expectValidRun(home, run));
 
   testEverydayFaults(home, boards);
 
-  test("a repeat keeps the data", async () => {
-    await home.type(`${mirror} ${adopt}`);
+  test("a repeat keeps the data, and needs no download", async () => {
+    await home.type(`${noMirror} ${adopt}`);
     await expectWholeCluster(home);
     expect(await home.type("adrift get greeting")).toContain("hello");
   });
@@ -59,7 +76,7 @@ describe.skipIf(lacks(...homeParts))("three Pis that already run, as in hardware
   });
 
   test("when they are adopted again, then the data is back, and the experiment is valid", async () => {
-    await home.type(`${mirror} ${adopt}`);
+    await home.type(adopt);
     await expectWholeCluster(home);
     expect(await home.type("adrift get greeting")).toContain("hello");
     await expectValidRun(home, run);

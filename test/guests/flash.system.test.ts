@@ -16,11 +16,15 @@ const commands = commandsOf("Building a Raspberry Pi cluster");
 describe.skipIf(lacks(...homeParts))("three new Pis on a home router, as in hardware/README.md", () => {
   const home = useHome(boards);
 
-  test("init and flash write three cards, and sudo leaves no file to root", async () => {
+  test("init and flash write three cards with one download, and sudo leaves no file to root", async () => {
     expect(commands).toHaveLength(5);
-    // The laptop has no card reader.
-    for (const line of commands.slice(0, -1))
-      await home.type(line.replace(/(pi-\d)(.*)--drive \S+/, "$1$2--out $1.img"));
+    const sudo = `sudo NODEJS_ORG_MIRROR=${home.mirrorNode()} `;
+    let screen = "";
+    for (const line of commands.slice(0, -1)) {
+      // The laptop has no card reader.
+      screen += await home.type(line.replace("sudo ", sudo).replace(/(pi-\d)(.*)--drive \S+/, "$1$2--out $1.img"));
+    }
+    expect(screen.match(/Downloading node-/g)).toHaveLength(1);
     expect(await home.type("find . ! -user ada")).toBe("");
   });
 

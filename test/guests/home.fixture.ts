@@ -28,6 +28,8 @@ export class Home {
   readonly #folder: string;
   readonly #guests = new Map<string, Guest>();
   #router: { readonly child: ChildProcessWithoutNullStreams; readonly ended: Promise<unknown> } | null = null;
+  /** What Ada's shell runs before each line. */
+  #exports = "";
 
   /** @param folder is empty, and takes 400 MB for each machine */
   constructor(folder: string) {
@@ -76,15 +78,21 @@ export class Home {
     return readFileSync(this.pathOf("../.ssh/pis.pub"), "utf8").trim();
   }
 
-  /** Makes the router offer this computer's Node in the layout of nodejs.org. Returns the mirror's URL. */
+  /** Makes the router offer this computer's Node in the layout of nodejs.org, and Ada use it. Returns the mirror's URL, for `sudo`. */
   mirrorNode(): string {
-    const name = `node-${process.version}-linux-${process.arch}`;
+    // Cards get the archive for arm64, but guests run on this computer's processor.
+    const names = new Set([process.arch, "arm64"].map((arch) => `node-${process.version}-linux-${arch}`));
     const script = `
-      install -D "$0" node/latest-v26.x/${name}/bin/node && cd node/latest-v26.x
-      tar -c --owner=1000 --remove-files ${name} | gzip -1 >${name}.tar.gz
-      sha256sum ${name}.tar.gz >SHASUMS256.txt`;
+      mkdir -p node/latest-v26.x && cd node/latest-v26.x
+      for name in ${[...names].join(" ")}; do
+        install -D "$0" $name/bin/node
+        tar -c --owner=1000 --remove-files $name | gzip -1 >$name.tar.gz
+      done
+      sha256sum *.tar.gz >SHASUMS256.txt`;
     execFileSync("sh", ["-ec", script, process.execPath], { cwd: join(this.#folder, "www") });
-    return "http://router.home.arpa/node";
+    const url = "http://router.home.arpa/node";
+    this.#exports = `export NODEJS_ORG_MIRROR=${url};`;
+    return url;
   }
 
   /**
@@ -93,7 +101,7 @@ export class Home {
    * @param stopAt the output at which she presses Ctrl-C
    */
   async attempt(line: string, stopAt?: RegExp): Promise<Typed> {
-    const shell = ["script", "-qefc", `stty cols 200; cd ${workFolder}; ${line}`, "/dev/null"];
+    const shell = ["script", "-qefc", `stty cols 200; cd ${workFolder}; ${this.#exports} ${line}`, "/dev/null"];
     const terminal = this.guest("laptop").spawn("runuser", "--user=ada", "--", ...shell);
     const closed = once(terminal, "close");
     let screen = "";

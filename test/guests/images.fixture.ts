@@ -18,9 +18,9 @@ const stockFiles = {
 /** What an owner enters in Raspberry Pi Imager. `key` is a public key for SSH. */
 export type Owner = { readonly hostname: string; readonly user: string; readonly key?: string };
 
-/** Makes an image like the download of Raspberry Pi OS Lite. */
+/** Makes an image like the download of Raspberry Pi OS Lite, with room for Node. */
 export function makeDownloadedImage(path: string): void {
-  makeStockImage(path, stockFiles);
+  makeStockImage(path, stockFiles, 96 << 20);
 }
 
 /** Makes an image with SSH and an account, whose sudo asks for the password. */

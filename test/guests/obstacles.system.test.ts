@@ -46,7 +46,7 @@ describe.skipIf(lacks(...homeParts))("two Pis with the usual obstacles", () => {
   beforeAll(async () => {
     const key = home.ownersKey();
     await Promise.all(boards.map((hostname) => home.startOwned({ hostname, user: "pi", key })));
-    await Promise.all([one, two].map((guest) => guest.sh("apt-get update && apt-get install -y nodejs")));
+    home.mirrorNode();
     await home.type("printf 'IdentityFile ~/.ssh/pis\\nStrictHostKeyChecking accept-new\\n' >~/.ssh/config");
   });
 

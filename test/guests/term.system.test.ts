@@ -29,8 +29,7 @@ describe.skipIf(lacks(...homeParts))("a term with Pis, without an edit by hand, 
   const type = (line: string) => home.type(`cd current; ${line}`);
 
   async function start(hostname: string): Promise<void> {
-    await home.startOwned({ hostname, user: "pi", key: home.ownersKey() }, `--bind-ro=${process.execPath}:/mnt/node`);
-    await home.guest(hostname).sh("install /mnt/node /usr/local/bin/node");
+    await home.startOwned({ hostname, user: "pi", key: home.ownersKey() });
   }
 
   async function loginsOn(names: readonly string[]): Promise<string> {
@@ -58,6 +57,7 @@ describe.skipIf(lacks(...homeParts))("a term with Pis, without an edit by hand, 
   }
 
   beforeAll(async () => {
+    home.mirrorNode();
     const laptop = home.guest("laptop");
     const program = "/usr/local/lib/writers.mjs";
     const entryPoints = [join(import.meta.dirname, "writers.fixture.ts")];

@@ -80,7 +80,7 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
   test("when the installation is interrupted before and after a first log, then a repeat forms the cluster", async () => {
     before = onAll(ownersSettings);
     for (const fault of ["kill -KILL $PPID", '/usr/bin/mv "$@"; kill $(cat /home/ada-2/connection)']) {
-      const mv = `#!/bin/sh\nif [ "$1" != -T ]; then exec /usr/bin/mv "$@"; fi; ${fault}`;
+      const mv = `#!/bin/sh\nif [ "$2" != /var/lib/adrift/first-log/log ]; then exec /usr/bin/mv "$@"; fi; ${fault}`;
       room.board("pi-2").sh(`echo '${mv}' | install /dev/stdin /usr/sbin/mv`);
       expect(await type(`${adopt} ${unattended}`, 1)).toContain("repeat this command");
       expect(room.board("pi-2").sh("ls /etc/enabled")).not.toContain("adrift");
@@ -123,7 +123,9 @@ describe.skipIf(lacks(...classroomParts))("given three running Pis with their ow
   });
 
   test("a repeat needs no archive, since the boards have Node", async () => {
-    expect(await type(`npx adrift adopt ${logins} ${unattended}`)).toContain("in /opt/adrift/node/bin/node");
+    expect(await type(`npx adrift adopt ${logins} ${unattended}`)).toContain(
+      `Node: ${process.version}, already installed`,
+    );
     expect(await untilDone("get colour")).toContain("green");
   });
 });

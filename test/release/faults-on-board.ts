@@ -31,6 +31,9 @@ const { disk, clock, unconfined } = workspace;
 assert.equal(unconfined, null);
 if (typeof disk === "string") assert.fail(disk);
 
+assert.equal(asNode("node --version"), `${process.version}\n`);
+process.stdout.write("The node finds the board's Node.\n");
+
 asNode("echo kept >flushed; sync flushed .; seq 1000 >unflushed");
 await disk.cutPower(() => Promise.resolve(), createRandom("release"));
 assert.equal(asNode("cat flushed; seq 1000 | cmp -s - unflushed || echo lost"), "kept\nlost\n");

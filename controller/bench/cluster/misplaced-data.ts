@@ -42,7 +42,7 @@ function foreignData(board: string, statuses: BoardStatuses, mayRecover: boolean
     : "To continue from it, first give all boards the latest keys.";
   const cure =
     `This board ${isLonger ? "has the longer log, and " : ""}may hold the only copy of its cluster's data. ${keep} ` +
-    `Otherwise put the board's own disk back. Or keep a copy of its data directory, and let it join without that data: "${benchCommand("flash", board)} --image FILE --node ARCHIVE --drive DRIVE --join" for an SD card. ` +
+    `Otherwise put the board's own disk back. Or keep a copy of its data directory, and let it join without that data: "${benchCommand("flash", board)} --image FILE --drive DRIVE --join" for an SD card. ` +
     `On an adopted board, run "${benchCommand("adopt", "--remove", "USER@HOST")}", and adopt it again with --set-aside. ` +
     `On this machine, stop the bench, and add "--rejoin ${board}" to its command.`;
   return [{ board, kind: "foreign", what, cure }];
@@ -50,6 +50,6 @@ function foreignData(board: string, statuses: BoardStatuses, mayRecover: boolean
 
 function copiedData(board: string, [kept, stopped]: readonly string[]): DataProblem {
   const what = `two copies of this board have run within the last minute: ${kept} takes part, and ${stopped} has stopped itself`;
-  const cure = `Switch off the second one, and keep its disk until you have checked the cluster's data. To reuse it as a new board, run "${benchCommand("adopt", "USER@HOST", "--set-aside")}", or write its card with "${benchCommand("flash", "BOARD")} --image FILE --node ARCHIVE --drive DRIVE --join".`;
+  const cure = `Switch off the second one, and keep its disk until you have checked the cluster's data. To reuse it as a new board, run "${benchCommand("adopt", "USER@HOST", "--set-aside")}", or write its card with "${benchCommand("flash", "BOARD")} --image FILE --drive DRIVE --join".`;
   return { board, kind: "copied", what, cure };
 }

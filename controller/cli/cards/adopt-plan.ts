@@ -123,7 +123,7 @@ function fileChange({ steps }: Plan, { bench }: AdoptionRequest): string {
   return `${printable(bench)} is ${writing.before === null ? "written" : "edited"}`;
 }
 
-function nodeOf({ node, platform, canInstallNode }: Machine): string {
-  if (node !== null) return `${node.version}, in ${node.path}`;
-  return `a download for ${platform} from ${nodeReleaseUrl()}${canInstallNode ? ", or else the package nodejs" : ""}`;
+function nodeOf({ node, platform }: Machine): string {
+  if (node !== null) return `${node}, already installed`;
+  return `a download for ${platform} from ${nodeReleaseUrl()}`;
 }

@@ -18,7 +18,7 @@ export function addCardCommands(program: Command, shell: Shell, exitWith: ExitWi
     .option("--drive <drive...>", "the drives to write, in the order of the boards: --drive /dev/sdb --drive /dev/sdc")
     .option("--out <file...>", "write image files instead of drives, in the order of the boards")
     .option("--bench <bench>", "the bench file, beside the keys/ that adrift init created", "bench.yaml")
-    .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), so that they need no Internet")
+    .option("--node <file>", "Node for the boards (node-v…-linux-arm64.tar.xz), instead of a download")
     .option(
       "--ssh-key <file>",
       "the public key of a user who may log in (default: ~/.ssh/id_ed25519.pub, if it exists)",

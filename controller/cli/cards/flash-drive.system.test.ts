@@ -12,8 +12,10 @@ import type { FlashMachine } from "../../bench/setup/cards/flash.ts";
 import type { FlashOptions } from "../../bench/setup/cards/flash-plan.ts";
 import { bootStartBytes, cloudInitFiles, makeStockImage, textOn } from "../../bench/setup/cards/stock-card.fixture.ts";
 import { openDrive } from "../../bench/setup/cards/target.ts";
+import { useNodeMirror } from "../../bench/setup/node/mirror.fixture.ts";
 import { flash } from "./flash.ts";
 
+useNodeMirror();
 let shell: TestShell;
 let path: string;
 let mountPoint: string;

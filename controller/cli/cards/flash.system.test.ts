@@ -5,12 +5,14 @@ import { existsSync, mkdirSync, readFileSync, realpathSync, writeFileSync } from
 import { join } from "node:path";
 import { afterAll, afterEach, beforeAll, beforeEach, describe, expect, it } from "vitest";
 import { readBoardConfiguration } from "../../../device/board/configuration/read-configuration.ts";
+import { hashesIn } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
 import { builtCommand } from "../../base/command.fixture.ts";
 import { createTestShell, type TestShell } from "../../base/shell.fixture.ts";
 import type { Drive } from "../../bench/setup/cards/drives.ts";
 import { planFlash } from "../../bench/setup/cards/flash-plan.ts";
 import { cloudInitFiles, makeStockImage, skipsCards, textOn } from "../../bench/setup/cards/stock-card.fixture.ts";
+import { useNodeMirror } from "../../bench/setup/node/mirror.fixture.ts";
 import { nodeArchive } from "../../bench/setup/node/node-archive.fixture.ts";
 
 const benchText = `name: lab
@@ -23,6 +25,7 @@ cutters: [{ name: relays, driver: relay, serialPort: /dev/ttyACM0 }]
 cables: [{ name: cable-1, ends: [pi-1, "switch:1"], cutter: "relays:4" }]
 `;
 
+const mirror = useNodeMirror();
 let shell: TestShell;
 beforeAll(async () => {
   shell = createTestShell();
@@ -61,6 +64,7 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     expect({ status, err }).toEqual({ status: 0, err: "" });
     expect(out).toContain("192.168.7.11, bootstraps the cluster, 100 Mb/s\n");
     expect(out).toContain("pi-1: card.img is written and verified.\n");
+    expect(mirror.requests()).toEqual([]);
     put("board.yaml", textIn("card.img", "adrift/board.yaml") ?? "");
     expect(readBoardConfiguration(join(shell.folder, "board.yaml"), {})).toMatchObject({
       board: "pi-1",
@@ -129,15 +133,15 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     expect(out).toMatch(/pi-2 → dry\.img\n {6}address by DHCP/);
     expect(out).toContain("Nothing was written (--dry-run).\n");
     expect(existsSync(join(shell.folder, "dry.img"))).toBe(false);
+    expect(out).toContain("Node: a download for linux-arm64 from http://127.0.0.1:");
+    expect(mirror.requests()).toEqual([]);
   });
 
-  it("given a system or a board that cannot work, then it says so before anything is written", async () => {
+  it("given a system that cannot work, then it says so before anything is written", async () => {
     makeStockImage(join(shell.folder, "other.img"), { "readme.txt": "hello" });
     const other = await shell.adrift(["flash", "pi-2", "--image", "other.img", "--out", "x.img"]);
     expect(other.err).toMatch(/not Raspberry Pi OS/);
-    const fixed = await shell.adrift(["flash", "pi-1", "--image", "stock.img", "--out", "x.img"]);
-    expect(fixed.err).toMatch(/pi-1 has the fixed address 192\.168\.7\.11.*--node FILE/);
-    expect([other.status, fixed.status]).toEqual([64, 64]);
+    expect(other.status).toBe(64);
     expect(existsSync(join(shell.folder, "x.img"))).toBe(false);
   });
 
@@ -151,16 +155,45 @@ describe.skipIf(skipsCards)("adrift flash", () => {
     expect(textIn("twice.img", "adrift-originals/*/user-data")).toContain(userData);
   });
 
-  it("given Bookworm with files for cloud-init, then it needs --node, unlike Trixie", async () => {
-    const plan = (date: string) => {
-      makeStockImage(join(shell.folder, "dated.img"), {
-        ...cloudInitFiles,
-        "issue.txt": `Raspberry Pi reference ${date}\n`,
-      });
-      return shell.adrift(["flash", "pi-2", "--image", "dated.img", "--out", "x.img", "--dry-run"]);
-    };
-    expect(await plan("2025-05-13")).toMatchObject({ status: 64, err: expect.stringMatching(/Node 18.*--node FILE/) });
-    expect(await plan("2025-12-04")).toMatchObject({ status: 0, out: expect.stringContaining("needs the Internet") });
+  it("given several cards, then Node is downloaded once, and each card has it", async () => {
+    for (const board of ["pi-1", "pi-2", "pi-3"]) {
+      await shell.adrift(["flash", board, "--image", "stock.img", "--out", `${board}.img`]);
+      expect(textIn(`${board}.img`, "adrift/SHA256SUMS")).toContain("  node.tar.gz\n");
+    }
+    expect(mirror.requests().filter((name) => name.startsWith("node-"))).toHaveLength(1);
+  });
+
+  it.each([
+    ["fails", () => mirror.put("node-v26.1.0-linux-arm64.tar.gz", "torn"), /wrong checksum.*--node FILE/],
+    ["does not fit", () => mirror.offer("node-v26.1.0-linux-arm64", Buffer.alloc(14 << 20)), /too full/],
+  ])("when the download %s, then nothing is written or recorded", async (_, harm, reason) => {
+    harm();
+    const before = hashesIn(shell.folder);
+    const { status, err } = await shell.adrift(["flash", "pi-2", "--image", "stock.img", "--out", "x.img"]);
+    expect(err).toMatch(reason);
+    expect([status, err.endsWith("Nothing was written.\n")]).toEqual([1, true]);
+    expect(hashesIn(shell.folder)).toEqual(before);
+  });
+
+  it.each([
+    ["this release's image needs no Node", "An image for Adrift boards.\nNode v26.3.1\n", false],
+    ["the image of 0.7.0 gets Node", "An image for Adrift boards.\n", true],
+  ])("a card with %s", async (_, mark, getsNode) => {
+    makeStockImage(join(shell.folder, "own.img"), { "config.txt": "", "cmdline.txt": "", "adrift.image": mark });
+    const { status } = await shell.adrift(["flash", "pi-2", "--image", "own.img", "--out", "own-card.img", "--yes"]);
+    expect(status).toBe(0);
+    expect(textIn("own-card.img", "adrift/SHA256SUMS")?.includes("node.tar")).toBe(getsNode);
+    expect(mirror.requests().length > 0).toBe(getsNode);
+  });
+
+  it.each([
+    ["2025-05-13", "firstrun.sh"],
+    ["2025-12-04", "cloud-init"],
+  ])("given a system of %s with files for cloud-init, then %s starts its first boot", async (date, starter) => {
+    const files = { ...cloudInitFiles, "issue.txt": `Raspberry Pi reference ${date}\n` };
+    makeStockImage(join(shell.folder, "dated.img"), files);
+    const { out } = await shell.adrift(["flash", "pi-2", "--image", "dated.img", "--out", "x.img", "--dry-run"]);
+    expect(out).toContain(`(Raspberry Pi OS with ${starter})`);
   });
 
   it.skipIf(lacks("root"))("given sudo, then the default SSH key is its user's", async () => {

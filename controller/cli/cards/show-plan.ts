@@ -7,8 +7,10 @@ import type { BootstrapDecision } from "../../bench/setup/cards/card-record.ts";
 import { signsOfDisk } from "../../bench/setup/cards/drive-checks.ts";
 import { describeDrive } from "../../bench/setup/cards/drives.ts";
 import { changeSystem } from "../../bench/setup/cards/first-boot.ts";
-import type { FlashPlan, PlannedCard } from "../../bench/setup/cards/flash-plan.ts";
+import { downloadsNode, type FlashPlan, type PlannedCard } from "../../bench/setup/cards/flash-plan.ts";
 import { settingFiles, titles, userOf } from "../../bench/setup/cards/system.ts";
+import { cardPlatform } from "../../bench/setup/node/node-archive.ts";
+import { nodeReleaseUrl } from "../../bench/setup/node/node-download.ts";
 
 /** What `first-boot.sh` does to Raspberry Pi OS. The boot partition does not show which of it matters to the card's owner. */
 const firstBoot = `At the first boot:
@@ -19,7 +21,8 @@ const firstBoot = `At the first boot:
 `;
 
 /** Prints the plan, before any question. */
-export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, decision }: FlashPlan): void {
+export function showPlan({ out, err }: Shell, plan: FlashPlan): void {
+  const { bench, image, cards, ssh, decision } = plan;
   const from = image === null ? "the system that is on the card" : `${image.name} (${titles[image.system.kind]})`;
   out.write(`Cards of ${bench.name}, from ${from}:\n`);
   for (const card of cards) {
@@ -34,9 +37,7 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
       out.write(`      ${printable(line)}\n`);
     }
   }
-  out.write(
-    `  Node: ${node === null ? "the system's. If it has none, the first boot needs the Internet" : node.name}\n`,
-  );
+  out.write(`  Node: ${printable(nodeOf(plan))}\n`);
   const user = image === null ? "" : `user ${userOf(image.system)}, `;
   out.write(`  SSH: ${user}with keys/ssh/controller.key${ssh === null ? "" : ` and ${ssh.name}`}\n`);
   if (cards.some(({ system }) => system?.kind !== "adrift image")) out.write(firstBoot);
@@ -50,6 +51,11 @@ export function showPlan({ out, err }: Shell, { bench, image, cards, node, ssh, 
     `A new cluster needs new cards on all boards: those of ${decision.outdated.join(", ")} become invalid. Switch the boards on only ` +
       "when all cards are written: a board with an old card would mix the old cluster with the new one.\n",
   );
+}
+
+function nodeOf(plan: FlashPlan): string {
+  if (downloadsNode(plan)) return `a download for ${cardPlatform} from ${nodeReleaseUrl()}`;
+  return plan.node?.name ?? "that of Adrift's image";
 }
 
 function warningsOf(card: PlannedCard, decision: BootstrapDecision): readonly string[] {

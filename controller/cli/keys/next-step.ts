@@ -30,7 +30,7 @@ export function nextStep({ bench, folder, keys }: BenchFolder, shown: string): s
   if (hasOnlyBoards && bench.boards.every(({ address }) => address?.endsWith(".local")))
     return homeSteps(bench, blank, named);
   const others = blank.length === 1 ? "" : `, and likewise for ${whichBoards(bench, blank)}`;
-  return `${adrift} flash ${first} --bench ${commandText([file])} --image FILE --node ARCHIVE --drive DRIVE${others} (docs/guide/cards.md).`;
+  return `${adrift} flash ${first} --bench ${commandText([file])} --image FILE --drive DRIVE${others} (docs/guide/cards.md).`;
 }
 
 /** The boards that this folder has neither flashed nor adopted. */

@@ -1,13 +1,13 @@
 #!/bin/sh
 # Converts unpacked packages to a system: replaces the maintainer scripts as far as a board needs them, and installs the files of
-# this folder and the one above, and the board's program.
+# this folder and the one above, Node, and the board's program.
 #
-#   sh settle.sh TREE BOARD.mjs
+#   sh settle.sh TREE NODE.tar BOARD.mjs
 set -eu
 
 here=$(CDPATH= cd -- "$(dirname -- "$0")" && pwd)
 . "$here/tools.sh"
-tree=$1 board=$2
+tree=$1 node=$2 board=$3
 
 # put FILE PATH: installs a file of the folder above.
 put() {
@@ -37,10 +37,18 @@ put journald.conf etc/systemd/journald.conf.d/90-adrift.conf
 put timesyncd.conf etc/systemd/timesyncd.conf.d/90-adrift.conf
 put watchdog.conf etc/systemd/system.conf.d/90-adrift.conf
 install -D -m 644 "$board" "$tree/opt/adrift/board.mjs"
-mkdir "$tree/opt/adrift/bin"
-ln -s /usr/bin/node "$tree/opt/adrift/bin/node"
 install -D -m 644 "$tree/packages.versions" "$tree/usr/share/adrift/packages.versions"
 rm "$tree/packages.versions"
+
+# Node, in the layout of node.sh. That script would start it, which this machine may be unable to do.
+program=$(tar -tf "$node" | grep -x '[^/]*/bin/node')
+install -d "$tree/opt/adrift/bin" "$tree/opt/adrift/node/bin"
+tar -xOf "$node" "$program" >"$tree/opt/adrift/node/bin/node"
+chmod 755 "$tree/opt/adrift/node/bin/node"
+ln -s ../node/bin/node "$tree/opt/adrift/bin/node"
+ln -s ../../opt/adrift/node/bin/node "$tree/usr/bin/node"
+# By this line, "adrift flash" sees that a card needs no Node.
+echo "Node $(echo "$program" | cut -d - -f 2)" | tee -a "$tree/boot/firmware/adrift.image"
 
 # The users of the packages and the board. Older versions of systemd-sysusers do not support "u!" (locked users), which is not
 # needed for users without a password.

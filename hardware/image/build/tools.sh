@@ -29,7 +29,6 @@ cpio cpio
 xz xz-utils
 systemctl systemd
 systemd-sysusers systemd
-node nodejs
 LIST
   [ -z "$missing" ] && return
   missing=$(printf '%s\n' $missing | sort -u | tr '\n' ' ')

@@ -1,6 +1,6 @@
 #!/bin/bash
-# A home router without an uplink: a switch, DHCP, DNS, and a mirror with Debian's Node. All guests run inside its namespaces and
-# its cgroup, so they end with it. It prints "ready", and ends when its input closes.
+# A home router without an uplink: a switch, DHCP, DNS, and a mirror with Debian's Node 20, which a Pi's owner may have. All guests run
+# inside its namespaces and its cgroup, so they end with it. It prints "ready", and ends when its input closes.
 #
 #   router.sh FOLDER
 set -euo pipefail

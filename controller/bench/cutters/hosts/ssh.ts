@@ -56,7 +56,7 @@ const sshFailed = 255;
 type Reason = readonly [RegExp, (login: string, place: SshPlace) => string];
 
 const newCard = (): string =>
-  `Write its card again, which keeps its data: "${benchCommand("flash", "BOARD")} --node ARCHIVE --drive DRIVE --join".`;
+  `Write its card again, which keeps its data: "${benchCommand("flash", "BOARD")} --drive DRIVE --join".`;
 
 const newLogin = ({ host, login }: SshPlace): string =>
   login?.user === adminUser

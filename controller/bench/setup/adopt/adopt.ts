@@ -6,10 +6,9 @@
 import { existsSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import { printable } from "../../../../device/printable.ts";
-import { BenchFailure } from "../../../base/bench.ts";
 import { UserError } from "../../../base/shell.ts";
-import { type NodeArchive, readNodeArchive } from "../node/node-archive.ts";
-import { downloadNode, nodeReleaseUrl } from "../node/node-download.ts";
+import { getBoardNode, type NodeFile } from "../node/board-node.ts";
+import type { NodeArchive } from "../node/node-archive.ts";
 import { execute, installedMachines } from "./execute.ts";
 import { checkNetwork } from "./firewall.ts";
 import { hostNameWarnings } from "./host-names.ts";
@@ -106,15 +105,18 @@ export async function prepareAdoption(
   const observed = bootstrap.hasBegun || request.found ? await observeCluster(folder, files, log) : files;
   const plan = planAdoption(observed, bootstrap, request);
   const { node } = request;
-  const given =
-    node === undefined
-      ? null
-      : await archivesFor(machines, (platform) => readNodeArchive(resolve(base, node), node, platform));
+  const given = node === undefined ? null : await archivesFor(machines, { path: resolve(base, node), name: node }, log);
   const { bench, steps } = plan;
   return {
     plan: { ...plan, notes: [...plan.notes, ...(await checkSurroundings(plan, folder, log))] },
     async carryOut() {
-      const archives = given ?? (await downloadArchives(log, machines));
+      const archives =
+        given ??
+        (await archivesFor(
+          machines.filter((machine) => machine.node === null),
+          null,
+          log,
+        ));
       await execute(steps, { bench, folder, path, days, archives, record: decision.note, log });
     },
   };
@@ -156,26 +158,11 @@ async function checkSurroundings(
   return all;
 }
 
-function downloadArchives(log: Log, machines: Machines): Promise<Installer["archives"]> {
-  const withoutNode = machines.filter(({ node }) => node === null);
-  return archivesFor(withoutNode, (platform) => {
-    log(`Downloading Node for ${printable(platform)}`);
-    return downloadNode(platform, nodeReleaseUrl(), { log });
-  }).catch((error: unknown) => {
-    if (!(error instanceof BenchFailure) || withoutNode.some(({ canInstallNode }) => !canInstallNode)) throw error;
-    log(`${error.message}\nContinuing with the package nodejs, which the boards install with apt.`);
-    return new Map();
-  });
-}
-
-/** Loads one archive for each platform. */
-async function archivesFor(
-  machines: Machines,
-  load: (platform: string) => Promise<NodeArchive>,
-): Promise<Installer["archives"]> {
+/** Reads or downloads one archive for each platform. */
+async function archivesFor(machines: Machines, file: NodeFile | null, log: Log): Promise<Installer["archives"]> {
   const archives = new Map<string, NodeArchive>();
   for (const platform of new Set(machines.map((machine) => machine.platform))) {
-    const archive = await load(platform);
+    const archive = await getBoardNode(platform, file, log);
     for (const machine of machines) if (machine.platform === platform) archives.set(machine.identity, archive);
   }
   return archives;

@@ -26,7 +26,7 @@ export type Installer = {
   readonly bench: Bench;
   /** The folder of the bench's file. */
   readonly folder: string;
-  /** Node for those machines that use neither their own nor that of apt, by their identities. */
+  /** Node for the machines that get one, by their identities. */
   readonly archives: ReadonlyMap<string, NodeArchive>;
   readonly record: BootstrapDecision["note"];
   readonly log: (line: string) => void;
@@ -60,7 +60,7 @@ export async function stageBoard(
     id: randomBytes(16).toString("hex"),
     now: new Date(),
   };
-  const files = adoptionFiles(settings, sshKeyOf(folder, controllerName).publicKey, machine.node?.path ?? null);
+  const files = adoptionFiles(settings, sshKeyOf(folder, controllerName).publicKey);
   const bytes = files.reduce((sum, { content }) => sum + content.length, 0);
   log(`${board}: copying ${Math.ceil(bytes / 1e6)} MB`);
   const uploaded = await session.upload(files);

@@ -54,7 +54,7 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
       if (labelMax >= label) return labelMax;
       throw new BenchFailure(
         `${board} runs a release that cannot read format ${label}. Update it with "${benchCommand("deploy")}". Without a ` +
-          `majority, use "${benchCommand("flash", board)} --node ARCHIVE --drive DRIVE --join", which keeps its data.`,
+          `majority, use "${benchCommand("flash", board)} --drive DRIVE --join", which keeps its data.`,
       );
     },
     async stop() {

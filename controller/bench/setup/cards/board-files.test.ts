@@ -34,7 +34,7 @@ const firstRun = systemOf("firstrun", { "cmdline.txt": "console=tty1 init=/usr/l
 
 function systemOf(kind: StockSystem["kind"], texts: Record<string, string>): StockSystem {
   const files = Object.fromEntries(Object.entries(texts).map(([name, text]) => [name, Buffer.from(text)]));
-  return { kind, files, roomBytes: 1e8 };
+  return { kind, files, node: null, roomBytes: 1e8 };
 }
 
 function textsOf(system: StockSystem, changes: Partial<CardSettings> = {}): Map<string, string> {
@@ -140,13 +140,6 @@ describe("the files of a board", () => {
     const others = [...textsOf(cloudInit, { bootstraps: false, card: { ...card, isSlow: false } }).keys()];
     expect(others).not.toContain("adrift/founds");
     expect(others).not.toContain("adrift/10-adrift-100mbps.link");
-  });
-
-  it("a board that cannot get Node is refused", () => {
-    expect(() => textsOf(cloudInit, { node: null })).toThrow(/pi-1 has the fixed address 192\.168\.7\.11.*--node FILE/);
-    const byDhcp = { node: null, card: { ...card, address: null } };
-    expect(() => textsOf(firstRun, byDhcp)).toThrow(/only a Node that is too old/);
-    expect(textsOf(cloudInit, byDhcp).has("adrift/node.tar.xz")).toBe(false);
   });
 });
 

@@ -3,12 +3,11 @@
 import { createHash } from "node:crypto";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
-import { UserError } from "../../../base/shell.ts";
 import type { NodeArchive } from "../node/node-archive.ts";
 import type { BoardCard } from "./board-card.ts";
 import type { CardFile } from "./boot-partition.ts";
 import { changeSystem } from "./first-boot.ts";
-import { type StockSystem, settingFiles, titles, userOf } from "./system.ts";
+import { type StockSystem, settingFiles, userOf } from "./system.ts";
 
 /** What a card holds. */
 export type CardSettings = {
@@ -17,7 +16,7 @@ export type CardSettings = {
   readonly program: Uint8Array;
   /** The `lua.mjs` that was bundled with it. */
   readonly lua: Uint8Array;
-  /** Node for the board; `null`: the board installs the system's. */
+  /** Node for the board; `null` if the board has Adrift's Node already. */
   readonly node: NodeArchive | null;
   /** Whether the board bootstraps the cluster, with a vote in its first log. */
   readonly bootstraps: boolean;
@@ -41,6 +40,7 @@ const systemFiles = [
   "install-first-boot.sh",
   "first-boot.sh",
   "storage.sh",
+  "node.sh",
   "adrift-first-boot.service",
   "adrift.service",
   "adrift-back-off.conf",
@@ -57,14 +57,9 @@ const systemFiles = [
 const slowCableFile = "10-adrift-100mbps.link";
 const consoleFile = "adrift-console.conf";
 
-/**
- * All files of a board, in the order in which they must be written: the system's own last, because they start the first boot.
- *
- * @throws {UserError} if the board would have no Node
- */
+/** All files of a board, in the order in which they must be written: the system's own last, because they start the first boot. */
 export function boardFiles(stock: StockSystem, settings: CardSettings): readonly CardFile[] {
-  const { card, id, ssh, node } = settings;
-  refuseWithoutNode(stock, card, node !== null);
+  const { card, id, ssh } = settings;
   const { texts } = changeSystem(stock, card, id);
   const firstBoot = Object.entries(texts).map(([path, text]) => ({ path, content: Buffer.from(text) }));
   const isOwn = ({ path }: CardFile): boolean => path.startsWith(`${folder}/`);
@@ -85,18 +80,12 @@ export function boardFiles(stock: StockSystem, settings: CardSettings): readonly
  * The files for a running system, with paths relative to their folder. None of them sets a name, an address or a host key.
  *
  * @param authorizedKey the controller's public SSH key
- * @param nodePath the Node on the machine, for settings without an archive
  */
-export function adoptionFiles(
-  settings: CardSettings,
-  authorizedKey: string,
-  nodePath: string | null,
-): readonly CardFile[] {
+export function adoptionFiles(settings: CardSettings, authorizedKey: string): readonly CardFile[] {
   const own = [
     ...ownFiles(settings),
     text("sshd-admin.conf", readFileSync(`${images}sshd-admin.conf`, "utf8")),
     text("authorized_keys", `${authorizedKey} adrift\n`),
-    ...(nodePath === null ? [] : [text("node-path", `${nodePath}\n`)]),
   ];
   return [...own, text("SHA256SUMS", sumsOf(own))].map(({ path, content }) => ({
     path: path.slice(folder.length + 1),
@@ -106,7 +95,9 @@ export function adoptionFiles(
 
 /** The text of the script that installs a board's files on a running system. */
 export function readInstaller(): string {
-  return ["storage.sh", "adopt.sh", "first-boot.sh"].map((name) => readFileSync(`${images}${name}`, "utf8")).join("\n");
+  return ["storage.sh", "node.sh", "adopt.sh", "first-boot.sh"]
+    .map((name) => readFileSync(`${images}${name}`, "utf8"))
+    .join("\n");
 }
 
 /** The text of the shell functions by which the installer checks the storage of a data directory. */
@@ -125,24 +116,6 @@ function copiesOf(
     if (content === undefined || written.every((file) => file.path !== name)) return [];
     return [{ path: `${copiesFolder}/${now.toISOString().slice(0, 10)}-${id.slice(0, 8)}/${name}`, content }];
   });
-}
-
-/** A board that cannot get Node would never start. @throws {UserError} */
-export function refuseWithoutNode({ kind }: StockSystem, { board, address }: BoardCard, hasNode: boolean): void {
-  if (hasNode || kind === "adrift image") return;
-  const download =
-    "download Node 26 for Linux arm64 (node-v26.….tar.xz) from https://nodejs.org/dist/latest-v26.x/, and add --node FILE.";
-  if (address !== null) {
-    throw new UserError(
-      `${board} has the fixed address ${address}, so it cannot download Node from the Internet. Add it to the card: ${download}`,
-    );
-  }
-  if (kind === "firstrun") {
-    throw new UserError(
-      `${titles[kind]} has only a Node that is too old for a board (Bookworm has Node 18). Give --image the current ` +
-        `Raspberry Pi OS Lite (64-bit), or add Node to the card: ${download}`,
-    );
-  }
 }
 
 function ownFiles({ card, program, lua, node, bootstraps, id, now }: CardSettings): readonly CardFile[] {

@@ -11,10 +11,10 @@ import { realPath } from "../../../base/file-system.ts";
 import { findBench, unreadable } from "../../../base/named-files.ts";
 import { UserError } from "../../../base/shell.ts";
 import { capitalized } from "../../../base/words.ts";
-import { type NodeArchive, readNodeArchive } from "../node/node-archive.ts";
+import { getBoardNode } from "../node/board-node.ts";
+import { cardPlatform, type NodeArchive, readNodeArchive } from "../node/node-archive.ts";
 import { checkAddresses } from "./addresses.ts";
 import { type BoardCard, boardCard } from "./board-card.ts";
-import { refuseWithoutNode } from "./board-files.ts";
 import { type BootstrapDecision, decideBootstrap } from "./card-record.ts";
 import { refusalOf, signsOfDisk } from "./drive-checks.ts";
 import { type Drive, type DriveList, describeDrive, probeDrive } from "./drives.ts";
@@ -60,6 +60,7 @@ export type FlashPlan = {
   readonly image: ImageFile | null;
   readonly cards: readonly PlannedCard[];
   readonly decision: BootstrapDecision;
+  /** The file of `--node`. */
   readonly node: (NodeArchive & { readonly name: string }) | null;
   readonly ssh: { readonly name: string; readonly key: string } | null;
 };
@@ -110,17 +111,41 @@ export async function planFlash(
   for (const [at, board] of prepared.entries()) {
     const destination = destinations[at];
     if (destination === undefined) throw new Error("a board without a destination");
-    const path = destination.kind === "drive" ? destination.drive.path : destination.path;
+    const path = pathOf(destination);
     if (destination.kind === "drive") checkSources(destination.drive, sources);
     const former = destination.kind === "drive" ? await readDriveBoard(path) : null;
     const system = image?.system ?? (await readDriveSystem(path));
-    if (system !== null) {
-      refuseWithoutNode(system, board, node !== null);
-      checkRoom(image?.name ?? path, system, boardBytesMax + (node?.content.length ?? 0));
-    }
-    cards.push({ board, destination, bootstraps: decision.bootstraps(board.board), system, former });
+    const card = { board, destination, bootstraps: decision.bootstraps(board.board), system, former };
+    checkRoom(card, image, node);
+    cards.push(card);
   }
   return { bench, folder: benchFolder, image, cards, decision, node, ssh };
+}
+
+/** Whether the plan needs a download: no file is given, and a card's system lacks Node. */
+export function downloadsNode({ node, cards }: FlashPlan): boolean {
+  return node === null && cards.some(lacksNode);
+}
+
+/**
+ * Returns the archive of Node for each card, after a download if the plan needs one; `null` for a card that needs none.
+ *
+ * @throws {UserError} if the download fails, or does not fit on a card
+ */
+export async function nodeForCards(
+  plan: FlashPlan,
+  log: (line: string) => void,
+): Promise<readonly (NodeArchive | null)[]> {
+  const downloaded = downloadsNode(plan) ? await getBoardNode(cardPlatform, null, log) : null;
+  return plan.cards.map((card) => {
+    const node = plan.node ?? (lacksNode(card) ? downloaded : null);
+    checkRoom(card, plan.image, node);
+    return node;
+  });
+}
+
+function lacksNode({ system }: PlannedCard): boolean {
+  return system === null || system.node === null;
 }
 
 /** The drives that a plan writes. */
@@ -158,12 +183,19 @@ function checkSources({ path, mountPoints }: Drive, sources: readonly string[]):
   throw new UserError(`${path} holds ${source}, which this command reads. Name the card's drive, or move that file.`);
 }
 
-function checkRoom(name: string, { roomBytes }: StockSystem, neededBytes: number): void {
-  if (neededBytes <= roomBytes) return;
+function checkRoom({ system, destination }: PlannedCard, image: ImageFile | null, node: NodeArchive | null): void {
+  const neededBytes = boardBytesMax + (node?.content.length ?? 0);
+  if (system === null || neededBytes <= system.roomBytes) return;
+  const smaller = node?.packing === "gz" ? " Node's .tar.xz is half as large: give it with --node FILE." : "";
+  const name = image?.name ?? pathOf(destination);
   throw new UserError(
     `The boot partition of ${name} is too full: the board's files need ${Math.ceil(neededBytes / 1e6)} MB, and ` +
-      `${Math.floor(roomBytes / 1e6)} MB are free. Move your own files off it, or give --image an unmodified system.`,
+      `${Math.floor(system.roomBytes / 1e6)} MB are free. Move your own files off it, or give --image an unmodified system.${smaller}`,
   );
+}
+
+function pathOf(destination: Destination): string {
+  return destination.kind === "drive" ? destination.drive.path : destination.path;
 }
 
 function checkBoards(bench: Bench, boards: readonly string[]): void {
@@ -247,7 +279,7 @@ function noSuchDrive(name: string, drives: readonly Drive[]): string {
 }
 
 async function readNode(folder: string, given: string): Promise<FlashPlan["node"]> {
-  return { ...(await readNodeArchive(resolve(folder, given), given, "linux-arm64")), name: basename(given) };
+  return { ...(await readNodeArchive(resolve(folder, given), given, cardPlatform)), name: basename(given) };
 }
 
 /** Reads the given public key, or the default one if it exists. Rejects private keys. */

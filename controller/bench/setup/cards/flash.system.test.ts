@@ -24,10 +24,10 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { lacks } from "../../../../test/parts.fixture.ts";
 import { runAdriftSync, startAdrift } from "../../../base/adrift-process.fixture.ts";
 import { builtCommand } from "../../../base/command.fixture.ts";
+import { useNodeMirror } from "../node/mirror.fixture.ts";
 
 const adrift = await builtCommand();
 const images = fileURLToPath(new URL("../../../../hardware/image/", import.meta.url));
-const env = { ...process.env, MTOOLS_SKIP_CHECK: "1" };
 const isMissing = lacks("sfdisk", "mkfs.vfat", "mcopy", "mke2fs", "e2fsck", "fsck.vfat", "xz");
 
 const megabyte = 1 << 20;
@@ -36,18 +36,21 @@ const bootBytes = 64 * megabyte;
 const rootAt = bootAt + bootBytes;
 const rootBytes = 16 * megabyte;
 
+useNodeMirror();
+let env: NodeJS.ProcessEnv;
 let folder: string;
 /** The files of pi-1's boot partition. */
 let card: string;
 beforeAll(() => {
   if (isMissing) return;
+  env = { ...process.env, MTOOLS_SKIP_CHECK: "1" };
   folder = mkdtempSync(join(tmpdir(), "adrift-flash-"));
   makeStockImage();
   const bench = "name: lab\nboards: [pi-1, pi-2, pi-3]\nbrokers: [{ name: broker, address: 192.168.7.2 }]\n";
   writeFileSync(join(folder, "bench.yaml"), bench);
   expect(run(["init", ".", "--host", "192.168.7.2"]).status).toBe(0);
   const { status, err } = run(["flash", "pi-1", "--image", "stock.img.xz", "--out", "card.img"]);
-  expect({ status, err }).toEqual({ status: 0, err: "" });
+  expect({ status, err }).toEqual({ status: 0, err: "Downloading node-v26.1.0-linux-arm64.tar.gz\n" });
   card = filesOf("card.img", "card");
 });
 afterAll(() => {
@@ -200,10 +203,11 @@ describe.skipIf(isMissing)("the first boot", () => {
     writeFileSync(join(root, "etc", "fstab"), "PARTUUID=1-02 / ext4 defaults,noatime 0 1\n");
     writeFileSync(join(root, "etc", "hosts"), "127.0.0.1 localhost\n127.0.1.1 raspberrypi\n");
     sh(`mcopy -s -n -i card.fat ::/adrift ${join(root, "boot", "firmware")}`);
+    sh(`install -D /dev/null ${root}/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1`);
     const acts = join(root, "acts");
     const note = join(root, "note");
     writeFileSync(join(root, "free"), "1000000\n");
-    const answer = `case "$*" in df*) cat ${root}/free;; "command -v node") echo ${process.execPath};; *--provision*) mkdir -p ${root}/var/lib/adrift/log;; esac`;
+    const answer = `case "$*" in df*) cat ${root}/free;; *--provision*) mkdir -p ${root}/var/lib/adrift/log;; esac`;
     writeFileSync(note, `#!/bin/sh\necho "$*" >>${acts}\n${answer}\n`);
     chmodSync(note, 0o755);
     return {
@@ -236,6 +240,7 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(statSync(join(root, "etc", "adrift", "keys", "pi-1.key.pem")).mode & 0o007).toBe(0);
     expect(existsSync(join(root, "opt", "adrift", "board.mjs"))).toBe(true);
     expect(existsSync(join(root, "opt", "adrift", "lua.mjs"))).toBe(true);
+    expect(sh(`${root}/opt/adrift/bin/node --version`)).toBe("v26.1.0\n");
     expect(readFileSync(join(root, "etc", "fstab"), "utf8")).toContain(
       "/var/lib/adrift none bind,nodev,nosuid,noexec,noatime,nofail",
     );
@@ -285,6 +290,17 @@ describe.skipIf(isMissing)("the first boot", () => {
     expect(boot().status).toBe(1);
     expect(existsSync(join(root, "etc", "adrift"))).toBe(false);
     expect(readFileSync(join(root, "boot", "firmware", "adrift-failed.txt"), "utf8")).toContain(cause);
+  });
+
+  it("given a system without libatomic, then it installs nothing until the advised package is there", () => {
+    const { root, boot } = makeSystem();
+    sh(`mv ${root}/usr/lib ${root}/lib`);
+    expect(boot().status).toBe(1);
+    expect(sh(`cat ${root}/boot/firmware/adrift-failed.txt`)).toContain('"sudo apt-get install libatomic1"');
+    expect(readFileSync(join(root, "acts"), "utf8")).toContain("restart ssh.service");
+    expect(readdirSync(join(root, "opt"))).toEqual([]);
+    sh(`cp -rT ${root}/lib ${root}/usr/lib`);
+    expect(boot().status).toBe(0);
   });
 
   it("given a former cluster's data and no room for a copy, then it installs nothing, and the data stays", () => {
@@ -359,7 +375,7 @@ describe.skipIf(isMissing)("the first boot", () => {
     const word = readFileSync(join(root, "boot", "firmware", "adrift-failed.txt"), "utf8");
     expect(word).toBe(
       "Files on the boot partition are missing or damaged. Write the card again: " +
-        '"adrift flash BOARD --node ARCHIVE --drive DRIVE --join". ' +
+        '"adrift flash BOARD --drive DRIVE --join". ' +
         "If the cluster has never run, write all cards, with --found instead of --join.\n",
     );
   });

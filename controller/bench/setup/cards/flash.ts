@@ -9,7 +9,7 @@ import { recordSshLogin, sshKeyOf } from "../../keys/ssh-logins.ts";
 import { findPrograms } from "../../local/programs.ts";
 import { boardFiles, type CardSettings } from "./board-files.ts";
 import { type DriveList, gigabytes, listDrives } from "./drives.ts";
-import { type Destination, drivesOf, type FlashPlan, recheckDrives } from "./flash-plan.ts";
+import { type Destination, drivesOf, type FlashPlan, nodeForCards, recheckDrives } from "./flash-plan.ts";
 import { awaitAutomount, unmount } from "./mounts.ts";
 import { userOf } from "./system.ts";
 import { openDrive, openImageFile, type Target } from "./target.ts";
@@ -29,17 +29,18 @@ export const thisMachine: FlashMachine = { listDrives, openDrive, now: () => new
 export type FlashOutcome =
   { readonly results: readonly CardResult[] } | { readonly error: UserError; readonly hasBegun: boolean };
 
-/** Writes all cards, with a progress bar. The drives are checked again first. */
+/** Writes all cards, with a progress bar. First it gets Node, and checks the drives again. */
 export async function carryOutFlash(shell: Shell, plan: FlashPlan, machine: FlashMachine): Promise<FlashOutcome> {
   const paths = await findPrograms();
   const programs = { program: readFileSync(paths.board), lua: readFileSync(paths.lua) };
-  const interruption = shell.noteInterruption();
   const targets: Target[] = [];
   let results: readonly CardResult[];
   try {
+    const nodes = await nodeForCards(plan, (line) => shell.err.write(`${line}\n`));
+    const interruption = shell.noteInterruption();
     for (const drive of await recheckDrives(plan, machine.listDrives)) await unmount(drive);
     for (const { destination } of plan.cards) targets.push(await openDestination(destination, machine));
-    results = await write(shell, plan, targets, { programs, now: machine.now(), interruption });
+    results = await write(shell, plan, targets, { programs, nodes, now: machine.now(), interruption });
   } catch (error) {
     if (!(error instanceof UserError)) throw error;
     return { error, hasBegun: targets.length === plan.cards.length };
@@ -74,6 +75,8 @@ function openDestination(destination: Destination, machine: FlashMachine): Promi
 
 type WriteSettings = {
   readonly programs: Pick<CardSettings, "program" | "lua">;
+  /** In the order of the cards. */
+  readonly nodes: readonly CardSettings["node"][];
   readonly now: Date;
   readonly interruption: Interruption;
 };
@@ -82,14 +85,15 @@ async function write(
   shell: Shell,
   plan: FlashPlan,
   targets: readonly Target[],
-  { programs, now, interruption }: WriteSettings,
+  { programs, nodes, now, interruption }: WriteSettings,
 ): Promise<readonly CardResult[]> {
-  const { folder, node, decision, image } = plan;
+  const { folder, decision, image } = plan;
   const authorizedKeys = [`${sshKeyOf(folder, controllerName).publicKey} adrift`, plan.ssh?.key ?? ""];
   const cards = plan.cards.flatMap(({ board, bootstraps, former }, at): readonly CardToWrite[] => {
     const target = targets[at];
     if (target === undefined) return [];
     const ssh = { hostKey: sshKeyOf(folder, board.board).privateKey, authorizedKeys };
+    const node = nodes[at] ?? null;
     const settings = { card: board, ...programs, node, bootstraps, ssh, now, id: randomBytes(16).toString("hex") };
     return [
       {

@@ -7,11 +7,11 @@ import { join } from "node:path";
 import { lacks } from "../../../../test/parts.fixture.ts";
 
 export const bootStartBytes = 1 << 20;
-const bootBytes = 16 << 20;
+const smallBootBytes = 16 << 20;
 const rootBytes = 1 << 20;
 
 /** The partition table of an image with a boot partition and a root partition. */
-export function partitionTable(): Uint8Array {
+export function partitionTable(bootBytes = smallBootBytes): Uint8Array {
   const view = new DataView(new ArrayBuffer(512));
   writePartition(view, 0, 0x0c, bootStartBytes, bootBytes);
   writePartition(view, 1, 0x83, bootStartBytes + bootBytes, rootBytes);
@@ -19,13 +19,17 @@ export function partitionTable(): Uint8Array {
   return new Uint8Array(view.buffer);
 }
 
-/** The size of such an image. */
-export const imageBytes = bootStartBytes + bootBytes + rootBytes;
+/** The size of such an image, by default. */
+export const imageBytes = bootStartBytes + smallBootBytes + rootBytes;
 
 /** Makes an image like that of Raspberry Pi OS, with these files on its boot partition. Needs mtools. */
-export function makeStockImage(path: string, files: Readonly<Record<string, string>>): void {
-  writeFileSync(path, partitionTable());
-  truncateSync(path, imageBytes);
+export function makeStockImage(
+  path: string,
+  files: Readonly<Record<string, string>>,
+  bootBytes = smallBootBytes,
+): void {
+  writeFileSync(path, partitionTable(bootBytes));
+  truncateSync(path, bootStartBytes + bootBytes + rootBytes);
   const partition = `${path}@@${bootStartBytes}`;
   execFileSync("mformat", ["-i", partition, "-T", String(bootBytes / 512), "::"]);
   const folder = mkdtempSync(join(tmpdir(), "adrift-stock-"));

@@ -15,7 +15,7 @@ const programs = fileURLToPath(new URL("../../../../node_modules/.cache/stock-pr
 function textsFor(kind: StockSystem["kind"], stock: Record<string, string | Buffer>, address: string | null = null) {
   const files = Object.fromEntries(Object.entries(stock).map(([name, text]) => [name, Buffer.from(text)]));
   const board = { board: "pi-1", address, hasConsole: false, isSlow: false, configuration: "", keys: [] };
-  return changeSystem({ kind, files, roomBytes: 1e8 }, board, "0123456789abcdef".repeat(2)).texts;
+  return changeSystem({ kind, files, node: null, roomBytes: 1e8 }, board, "0123456789abcdef".repeat(2)).texts;
 }
 
 /** Runs a script with a folder as its boot partition. Programs that would change this machine only print their arguments. */

@@ -2,6 +2,7 @@
 
 import { decodeText } from "../../../../device/board/text-file.ts";
 import { UserError } from "../../../base/shell.ts";
+import { isNewEnough } from "../node/node-archive.ts";
 import { type BootPartition, listRoot, readBytes, readText, roomFor } from "./boot-partition.ts";
 import { commandLineOverride, includedFiles, splitCommandLine } from "./firmware-files.ts";
 
@@ -12,6 +13,8 @@ export type StockSystem = {
   readonly files: { readonly [Name in SettingFile]?: Uint8Array };
   /** The space for the folder `adrift`. */
   readonly roomBytes: number;
+  /** The version of the Node in Adrift's image; `null` if a card with this system must bring Node. */
+  readonly node: string | null;
 };
 
 /** The files of a system that `adrift flash` reads or changes. */
@@ -41,15 +44,22 @@ export async function readSystem(boot: BootPartition): Promise<StockSystem> {
   for (const name of settingFiles) if (names.includes(name)) files[name] = await readBytes(boot, name);
   const hasCloudInit = names.includes("user-data") && names.includes("meta-data") && !(await predatesTrixie(boot));
   const kind = names.includes("adrift.image") ? "adrift image" : hasCloudInit ? "cloud-init" : "firstrun";
-  const system = { kind, files, roomBytes: await roomFor(boot, "adrift") } as const;
+  const node = kind === "adrift image" ? await nodeOfImage(boot) : null;
+  const system = { kind, files, node, roomBytes: await roomFor(boot, "adrift") } as const;
   const obstacle = kind === "adrift image" ? null : obstacleOf(system, names);
   if (obstacle !== null) throw new UserError(`${boot.name} ${obstacle}`);
   if (kind === "firstrun") await requireCommandLine(boot, textOf(system, "config.txt"));
   return system;
 }
 
+/** `build/settle.sh` writes this line. Custom images lack it, as do those up to 0.7.0, which have Node 20. */
+async function nodeOfImage(boot: BootPartition): Promise<string | null> {
+  const [, version] = /^Node (v[\d.]+)$/m.exec(await readText(boot, "adrift.image")) ?? [];
+  return version !== undefined && isNewEnough(version) ? version : null;
+}
+
 /**
- * Official images before Trixie have Node 18 and no cloud-init, even if a tool has added cloud-init's files. The date is from
+ * Official images before Trixie have no cloud-init, even if a tool has added cloud-init's files. The date is from
  * `release_notes.txt` in RPi-Distro/pi-gen, which also writes `issue.txt`.
  */
 async function predatesTrixie(boot: BootPartition): Promise<boolean> {

@@ -24,7 +24,7 @@ export function judgeExpiry(
   const day = new Date(expiresAtMs).toISOString().slice(0, 10);
   const install =
     of === "board"
-      ? `write its card again, which keeps its data: "${benchCommand("flash", where)} --node ARCHIVE --drive DRIVE --join". For an adopted board, repeat its adoption instead`
+      ? `write its card again, which keeps its data: "${benchCommand("flash", where)} --drive DRIVE --join". For an adopted board, repeat its adoption instead`
       : "copy it to the broker's machine, and restart the broker";
   const cure = `If a finding about the keys asks for it, renew the one in keys/ first. Then ${install}.`;
   if (expiresAtMs < Date.now()) return [wrong(where, `the certificate that it uses expired on ${day}`, cure)];

@@ -15,6 +15,8 @@ export type NodeArchive = {
 
 /** The oldest Node that a board's program runs on. `hardware/image/node.sh` has the same number. */
 export const nodeMajor = 26;
+/** The platform of all SD cards. */
+export const cardPlatform = "linux-arm64";
 const archiveMebibytesMax = 128;
 
 /** Reads the archive. @throws {UserError} if it is missing, cut off, or something else. `name` is for messages. */

@@ -1,19 +1,26 @@
 /** Downloads Node on this machine, so that the boards need no Internet. */
 
-import { createHash } from "node:crypto";
+import { hash } from "node:crypto";
 import { messageOf } from "../../../../device/errors.ts";
 import { printable } from "../../../../device/printable.ts";
 import { BenchFailure } from "../../../base/bench.ts";
+import { commandText } from "../../../base/command-text.ts";
 import { patient } from "../../../base/patience.ts";
 import { Progress } from "../members/progress.ts";
-import { type NodeArchive, nodeMajor } from "./node-archive.ts";
+import { isNewEnough, type NodeArchive, nodeMajor } from "./node-archive.ts";
+import { keepCached, readCached } from "./node-cache.ts";
 
 /** How long the server may send nothing. */
 const silenceMsMax = 30_000;
 const reportEveryMs = 5_000;
 
 /** What a download reports to, and its limit. */
-export type Watch = { readonly log: (line: string) => void; readonly silenceMs?: number };
+export type Watch = {
+  readonly log: (line: string) => void;
+  /** The advice by which the user gives an archive instead. By default, that is the option `--node`. */
+  readonly howToGive?: (path: string) => string;
+  readonly silenceMs?: number;
+};
 
 /** The URL of the folder with the latest Node 26. node-gyp reads the same variable. */
 export function nodeReleaseUrl(): string {
@@ -21,25 +28,37 @@ export function nodeReleaseUrl(): string {
   return `${mirror.replace(/\/+$/, "")}/latest-v${nodeMajor}.x/`;
 }
 
-/** Downloads the archive for a platform, such as `linux-arm64`, and verifies its checksum. @throws {BenchFailure} */
+/**
+ * Downloads the latest archive for a platform, such as `linux-arm64`, and verifies its checksum. An earlier download with that
+ * checksum is used again.
+ *
+ * @throws {BenchFailure}
+ */
 export async function downloadNode(platform: string, releaseUrl: string, watch: Watch): Promise<NodeArchive> {
+  const { log, howToGive = (path) => `add --node ${path}` } = watch;
   // Not every system can unpack xz.
   const ending = `-${platform}.tar.gz`;
+  const cached = readCached(ending);
   try {
     const sums = String(await download(`${releaseUrl}SHASUMS256.txt`, watch));
     const entries = [...sums.matchAll(/^([0-9a-f]{64}) {2}(node-(v[\d.]+)-[\w.-]+)$/gm)];
-    const [, sum, name, version] = entries.find(([line]) => line.endsWith(ending)) ?? [];
+    const [, sum, name = "", version] = entries.find(([line]) => line.endsWith(ending)) ?? [];
     if (version === undefined) throw new Error(`SHASUMS256.txt lists no archive for ${platform}`);
+    if (!isNewEnough(version)) throw new Error(`it has only Node ${version}`);
+    if (cached !== null && hash("sha256", cached.content) === sum)
+      return { version, packing: "gz", content: cached.content };
+    log(`Downloading ${name}`);
     const content = await download(`${releaseUrl}${name}`, watch);
-    if (createHash("sha256").update(content).digest("hex") !== sum) throw new Error(`${name} has a wrong checksum`);
+    if (hash("sha256", content) !== sum) throw new Error(`${name} has a wrong checksum`);
+    keepCached(name, ending, content, log);
     return { version, packing: "gz", content };
   } catch (error) {
     const reason = messageOf(error instanceof Error ? (error.cause ?? error) : error);
-    throw new BenchFailure(
-      printable(
-        `Node cannot be downloaded from ${releaseUrl} (${reason}). Get node-v${nodeMajor}.…${ending} yourself, and add --node FILE.`,
-      ),
-    );
+    const advice =
+      cached === null
+        ? `Get node-v${nodeMajor}.…${ending} yourself, and ${howToGive("FILE")}`
+        : `To use an earlier download, ${howToGive(commandText([cached.path]))}`;
+    throw new BenchFailure(printable(`Node cannot be downloaded from ${releaseUrl} (${reason}). ${advice}.`));
   }
 }
 

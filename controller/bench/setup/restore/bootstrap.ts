@@ -95,7 +95,7 @@ async function checkReleases({ site }: Call, backup: Backup): Promise<boolean> {
   if (older.length === 0 || site.absent.length === 0) return older.length === 0;
   throw new BenchFailure(
     `The release on ${listed(older)} could not keep ${listed(site.absent)} from serving the old data, so nothing was changed. ` +
-      `Update it with "${benchCommand("flash", "BOARD")} --node ARCHIVE --drive DRIVE --join", which keeps its data.`,
+      `Update it with "${benchCommand("flash", "BOARD")} --drive DRIVE --join", which keeps its data.`,
   );
 }
 

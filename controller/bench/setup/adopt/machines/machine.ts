@@ -1,7 +1,7 @@
 /** Reads the state of a running machine, and changes nothing. */
 
 import { type AuthorityId, authorityIdOf } from "../../../keys/authority-id.ts";
-import { isNewEnough } from "../../node/node-archive.ts";
+import { readNodeScript } from "../../node/node-script.ts";
 import { askAll, dataPath, type Installation, readInstallation } from "./installation.ts";
 import type { Route, Session } from "./session.ts";
 
@@ -13,10 +13,8 @@ type System = {
   readonly addresses: readonly string[];
   /** As in the names of Node's archives, such as `linux-arm64`. */
   readonly platform: string;
-  /** A Node that a board can use. */
-  readonly node: { readonly version: string; readonly path: string } | null;
-  /** Whether apt has a suitable Node, which would replace or hide no other. */
-  readonly canInstallNode: boolean;
+  /** The version of the Node that Adrift has installed; `null` without one that a board can use. */
+  readonly node: string | null;
   readonly hostKeys: readonly string[];
   /** The TCP ports on which other programs than a board listen. */
   readonly usedPorts: readonly number[];
@@ -40,13 +38,7 @@ const commands = {
   hostName: "uname -n",
   addresses: "hostname -I | xargs -n 1",
   architecture: "uname -m",
-  // The service may execute only files below /usr and /opt/adrift. Agents run Node as root, so no other user may change it.
-  nodes: `for node in $(readlink -e /opt/adrift/bin/node /usr/bin/node /usr/local/bin/node | grep -E '^/(usr|opt/adrift)/'); do
-    [ -z "$(find "$node" "$(dirname "$node")" -maxdepth 0 ! -user root -o -perm /022 -o ! -perm -005)" ] &&
-      echo "$("$node" --version) $node"
-  done`,
-  anyNode: "ls /usr/bin/node /usr/local/bin/node",
-  release: ". /etc/os-release; echo $VERSION_ID",
+  node: `root=\n${readNodeScript()}\nown_node_version`,
   hostKeys: `sshd -T | sed -n 's/^hostkey //p' | xargs -n 1 ssh-keygen -y -P '' -f; cat /etc/ssh/ssh_host_*_key.pub`,
   ports: `cat /proc/net/tcp /proc/net/tcp6 | awk -v own="$(id -u adrift)" '$4 == "0A" && $8 != own { sub(/.*:/, "", $2); print $2 }'`,
   wifi: "cat /sys/class/net/wl*/operstate",
@@ -58,8 +50,6 @@ const commands = {
   pendingCard: "ls -d /boot/firmware/adrift /boot/adrift",
 } as const;
 
-/** Trixie has Node 20.19. */
-const firstDebianWithNode = 13;
 const architectures: Readonly<Record<string, string>> = { aarch64: "arm64", x86_64: "x64" };
 
 /** @throws {BenchFailure} if the connection ends */
@@ -67,15 +57,13 @@ export async function inspect(session: Session, route: Route): Promise<Machine> 
   const run = (command: readonly string[]): Promise<string> => session.runAsRoot([...afterInstaller, ...command]);
   const output = await askAll(run, commands);
   const text = (name: keyof typeof commands): string => output[name].join("\n");
-  const [version, path] = output.nodes.find(isNewEnough)?.split(" ") ?? [];
   return {
     ...route,
     ...(await readInstallation(run)),
     hostName: text("hostName").toLowerCase(),
     addresses: output.addresses,
     platform: `linux-${architectures[text("architecture")] ?? text("architecture")}`,
-    node: version === undefined || path === undefined ? null : { version, path },
-    canInstallNode: text("anyNode") === "" && Number(text("release")) >= firstDebianWithNode,
+    node: /^v[\d.]+$/.exec(text("node"))?.[0] ?? null,
     hostKeys: [...new Set(text("hostKeys").match(/^[\w@.-]+ [A-Za-z0-9+/=]+/gm))],
     usedPorts: output.ports.map((port) => Number.parseInt(port, 16)),
     hasWifi: output.wifi.includes("up"),

@@ -30,7 +30,7 @@ export const stateBytes = 20e6;
 export function blankMachine(hostName: string, host = `${hostName}.local`, identity = hostName): Pi {
   return {
     ...{ login: `pi@${identity}`, host, port: 22, identity, hostName, addresses: [], memoryBytes: 2e9 },
-    ...{ platform: "linux-arm64", node: null, canInstallNode: false, hostKeys: [`ssh-ed25519 ${identity}`] },
+    ...{ platform: "linux-arm64", node: null, hostKeys: [`ssh-ed25519 ${identity}`] },
     ...{ usedPorts: [22], hasWifi: false, freeMegabytes: 1_000, dataPath: null, pendingCard: null },
     ...{ ...noData, version: null, authority: null, settings: null, writes: [] },
   };
