@@ -50,6 +50,8 @@ export function qemuCommand(model: Model, folder: string, ports: readonly number
     "root=LABEL=RASPIROOT rw quiet net.ifnames=0 systemd.show_status=0",
     // Emulation makes these defences expensive, and a machine on loopback does not need them.
     "mitigations=off nokaslr norandmaps init_on_alloc=0",
+    // On a busy computer, the boot partition appears after systemd's default of 90 s.
+    "systemd.default_device_timeout_sec=900",
     // The board must not ask the Internet for the time.
     "systemd.mask=systemd-timesyncd.service",
     model.kernelWords,
