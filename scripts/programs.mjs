@@ -10,6 +10,8 @@ import { licenceComment } from "./licences.mjs";
 const root = fileURLToPath(new URL("..", import.meta.url));
 /** Shows `adrift deploy` the highest label of a data folder that the program opens. */
 const labelMark = "// adrift-label-max 11\n";
+/** Shows `adrift deploy` that the board needs this Node. */
+const nodeMark = "// adrift-node 26\n";
 
 /**
  * Loads `node:http` with `require`. An `import` evaluates all of its exports, and its `WebSocket` loads Node's whole client for
@@ -38,7 +40,7 @@ export async function bundlePrograms(folder) {
   const lua = await bundleLua(folder);
   const hash = createHash("sha256").update(readFileSync(lua)).digest("hex");
   // With this line, a change of lua.mjs changes board.mjs, so that `adrift deploy` copies both.
-  const marks = `${labelMark}// adrift-needs ${hash}  lua.mjs\n`;
+  const marks = `${labelMark}${nodeMark}// adrift-needs ${hash}  lua.mjs\n`;
   const define = { adriftPrograms: JSON.stringify({ lua: hash }) };
   const [board, broker] = await Promise.all([
     bundle("device/board/main.ts", join(folder, "board.mjs"), { marks, define }),

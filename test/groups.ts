@@ -136,7 +136,7 @@ const rest: readonly Group[] = [
       "test/advice/*",
       "test/rack/{adopt,first-day,home-router,operating,resizing}",
       "test/page/live",
-      "test/upgrades/rolling-earlier",
+      "test/upgrades/together",
       "test/{documents-live,lab-on-real-bench}",
     ),
   },

@@ -20,6 +20,9 @@ export const releases = [
 /** One of `releases`. */
 export type ReleaseName = (typeof releases)[number];
 
+/** The only release from which a rolling update works. */
+export const lastRelease: ReleaseName = releases.at(-1) ?? releases[0];
+
 /** Whether a release is `first` or a later one. */
 export function isSince(release: ReleaseName, first: ReleaseName): boolean {
   return releases.indexOf(release) >= releases.indexOf(first);

@@ -34,7 +34,7 @@ export type CommandHost = {
   /** How another process reaches the same machine. */
   readonly place: HostPlace;
   /** Resolves when the command has ended. @throws {CutterFailure} if it cannot start, or the signal is aborted first */
-  run(command: readonly string[], input: string, signal: AbortSignal): Promise<CommandResult>;
+  run(command: readonly string[], input: CommandInput, signal: AbortSignal): Promise<CommandResult>;
   /** Starts a command that has an effect while it runs, such as `gpioset`. */
   hold(command: readonly string[]): HeldCommand;
 };
@@ -44,6 +44,9 @@ export type HostPlace =
   | { readonly kind: "here" }
   | { readonly kind: "ssh"; readonly host: string; readonly user: string | null; readonly login?: SshLogin }
   | { readonly kind: "namespace"; readonly namespace: string };
+
+/** The standard input of a command. */
+export type CommandInput = string | Uint8Array;
 
 export type CommandResult = { readonly status: number; readonly out: string; readonly err: string };
 

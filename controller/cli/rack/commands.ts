@@ -30,6 +30,7 @@ export function addRackCommands(program: Command, shell: Shell, exitWith: ExitWi
     .argument("[boards...]", "the boards to update (default: all)", namesOption)
     .option("--bench <file>", "the rack's bench file, with its keys beside it", "bench.yaml")
     .option("--bundle <file>", "the program to install (default: from this version of Adrift)")
+    .option("--node <file>", "an archive of Node 26 for boards that lack it (default: download it)")
     .option("--dry-run", "print what would be done, and change nothing")
     .option("--yes", "do not ask for confirmation")
     .option("--json", "print the result as JSON")

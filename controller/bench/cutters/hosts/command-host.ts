@@ -6,7 +6,7 @@ import { type Bench, controllerNode, type NodeName } from "../../../../hardware/
 import { patient, slowAdvice } from "../../../base/patience.ts";
 import { findSshLogin } from "../../keys/ssh-logins.ts";
 import { CutterFailure } from "../cutter.ts";
-import type { CommandHost, CommandResult, HeldCommand, HostName, HostPlace } from "../cutter-context.ts";
+import type { CommandHost, CommandInput, CommandResult, HeldCommand, HostName, HostPlace } from "../cutter-context.ts";
 import { describePlace } from "../leases/ledger-devices.ts";
 import { closeSsh, commandOverSsh, explainSsh } from "./ssh.ts";
 
@@ -81,7 +81,7 @@ export function commandAt(place: HostPlace, command: readonly string[]): readonl
 
 function runLocally(
   [program = "", ...args]: readonly string[],
-  input: string,
+  input: CommandInput,
   signal: AbortSignal,
   where: string,
 ): Promise<CommandResult> {

@@ -14,7 +14,7 @@ import type { CommandHost } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
 import { commandAt } from "../../cutters/hosts/command-host.ts";
-import { formatsOf } from "../deploy/going-back.ts";
+import { labelMaxOf } from "../deploy/releases.ts";
 import { dataFolderIn } from "../deploy/settings.ts";
 import { storageProblemOf } from "../deploy/storage-problem.ts";
 import type { BoardFolder } from "./site.ts";
@@ -50,7 +50,7 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
     list,
     async requireFormat(label) {
       const line = await execute(inData(`sed -n '/^.. adrift-label-max /p' ${root}/opt/adrift/board.mjs`));
-      const labelMax = formatsOf(line)?.labelMax ?? 1;
+      const labelMax = labelMaxOf(line);
       if (labelMax >= label) return labelMax;
       throw new BenchFailure(
         `${board} runs a release that cannot read format ${label}. Update it with "${benchCommand("deploy")}". Without a ` +

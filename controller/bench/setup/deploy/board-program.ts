@@ -1,24 +1,26 @@
-/** The program on one board and its settings, replaced over SSH. */
+/** The program on one board, its Node and its settings, replaced over SSH with the functions of `hardware/image/deploy.sh`. */
 
+import { readFileSync } from "node:fs";
 import { BenchFailure } from "../../../base/bench.ts";
-import type { CommandHost } from "../../cutters/cutter-context.ts";
+import type { CommandHost, CommandInput, CommandResult } from "../../cutters/cutter-context.ts";
 import { abortedAfter } from "../../cutters/deadline.ts";
 import { asRoot } from "../../cutters/hosts/as-root.ts";
-import { formatsOf, whyNotGoBack } from "./going-back.ts";
+import type { NodeArchive } from "../node/node-archive.ts";
+import { readNodeScript } from "../node/node-script.ts";
+import { type BoardState, parseBoardState } from "./board-state.ts";
 import type { Program, ProgramFile } from "./program.ts";
+import { whyNotOpen } from "./releases.ts";
 import { changedKeys, dataFolderIn, whyNotChange } from "./settings.ts";
 import { storageProblemOf } from "./storage-problem.ts";
 
 const commandMsMax = 30_000;
 const copyMsMax = 120_000;
+/** For Node's archive, and for apt. */
+const installMsMax = 600_000;
 
-/** Tests set `ADRIFT_ROOT`. */
-const enter = `cd "\${ADRIFT_ROOT:-}/opt/adrift"`;
-const settings = `"\${ADRIFT_ROOT:-}"/etc/adrift/board`;
+const settings = '"$root"/etc/adrift/board';
 const stop = "systemctl stop adrift.service";
 const start = "sync; systemctl start --no-block adrift.service";
-/** Succeeds if the board has the `lua.mjs` that its program names, or its program names none. */
-const isComplete = `{ ! grep -q '^// adrift-needs ' board.mjs || sed -n 's|^// adrift-needs ||p' board.mjs | sha256sum --check --status; }`;
 
 /** Its methods throw a `BenchFailure` if a command fails, or the board cannot be reached. */
 export class BoardProgram {
@@ -35,9 +37,13 @@ export class BoardProgram {
     this.#edit = edit;
   }
 
-  /** The SHA-256 of the program that the board starts. Without its `lua.mjs`, as after a power cut in an update, another hash. */
+  async state(): Promise<BoardState> {
+    return parseBoardState(await this.#run("describe_board"));
+  }
+
+  /** The SHA-256 of the program that the board starts. Without its `lua.mjs` or its Node, as after a power cut in an update, another hash. */
   async sha256(): Promise<string> {
-    return (await this.#run(`{ cat board.mjs; ${isComplete} || echo incomplete; } | sha256sum`)).slice(0, 64);
+    return (await this.#run(`{ cat board.mjs; is_complete || echo incomplete; } | sha256sum`)).slice(0, 64);
   }
 
   /** The keys of the board's configuration that differ from the bench's settings. */
@@ -47,17 +53,22 @@ export class BoardProgram {
 
   /** Why the program with this text would refuse the board's data, or lose some; `null` if it would not. */
   async whyNotChangeTo(text: string): Promise<string | null> {
-    const unfitStorage = await storageProblemOf((script) => this.#run(script));
-    if (unfitStorage !== null) return unfitStorage;
-    const formats = formatsOf(text);
-    if (formats === null) return null;
-    // For a program that knows labels, the label decides alone.
-    const present = formats.labelMax > 1 ? null : formatsOf(await this.#read("board.mjs"));
-    return whyNotGoBack(formats, present, await this.#label());
+    return (await storageProblemOf((script) => this.#run(script))) ?? whyNotOpen(text, await this.#label());
   }
 
-  /** Copies a program, if any, and the bench's settings to the board, and keeps the present ones for `restore`. */
-  async copy(program: Program | null): Promise<void> {
+  /** Downloads the library that Node needs, without installing it. */
+  async downloadLibrary(): Promise<void> {
+    const { status, out, err } = await this.#attempt(
+      "download_library >&2 || { node_problem; exit 1; }",
+      "",
+      installMsMax,
+    );
+    if (status === 0) return;
+    throw new BenchFailure(`${this.#host.name}: apt has failed (${err.trim().split("\n").at(-1)}). ${out.trim()}`);
+  }
+
+  /** Copies a program and a Node, if any, and the bench's settings to the board, and keeps the present ones for `restore`. */
+  async copy(program: Program | null, node: NodeArchive | null = null): Promise<void> {
     const obstacle = program && (await this.whyNotChangeTo(program.text));
     if (obstacle !== null) throw new BenchFailure(obstacle);
     const configuration = await this.#nextConfiguration();
@@ -69,10 +80,17 @@ export class BoardProgram {
     }
     this.#changesProgram = program !== null;
     if (program === null) return;
+    if (node === null) await this.#run("discard_node");
+    else await this.#run(`${node.packing === "xz" ? "xz" : "gzip"} -dc | stage_node`, node.content, installMsMax);
     await this.#upload("board.next.mjs", program);
     if (program.lua !== null) await this.#upload("lua.next.mjs", program.lua);
     const noLua = program.lua === null ? "rm -f lua.next.mjs; " : "";
-    await this.#run(`${noLua}${copyPrograms("", ".previous")}; sync`, "", copyMsMax);
+    await this.#run(`${noLua}finish_staging`, "", copyMsMax);
+  }
+
+  /** Stops the board until `change` or `restore`, even if it reboots. Requires a `copy` with a program. */
+  async hold(): Promise<void> {
+    await this.#run("hold_board");
   }
 
   /** Restarts the board with what was copied. */
@@ -82,20 +100,16 @@ export class BoardProgram {
 
   /** Restarts the board with what it had before. Keeps the new program, and then fails, if that has raised the label of the data. */
   async restore(): Promise<void> {
-    const previous = this.#changesProgram ? formatsOf(await this.#read("board.previous.mjs")) : null;
-    const obstacle = previous && whyNotGoBack(previous, null, await this.#label());
+    const previous = this.#changesProgram ? await this.#run("cat board.previous.mjs", "", copyMsMax) : null;
+    const obstacle = previous === null ? null : whyNotOpen(previous, await this.#label());
     const ports = this.#changesSettings ? `; cp -p ${settings}.previous.yaml ${settings}.next.yaml` : "";
-    const programs = this.#changesProgram ? copyPrograms(obstacle === null ? ".previous" : "", ".next") : "true";
+    const programs = this.#changesProgram ? `copy_programs "${obstacle === null ? ".previous" : ""}" .next` : "true";
     await this.#run(`${stop}; ${programs}${ports}; ${this.#activate}; ${start}`);
     if (obstacle !== null) throw new BenchFailure(`It keeps the new program. ${obstacle}`);
   }
 
   async #upload(file: string, { text, sha256 }: ProgramFile): Promise<void> {
     await this.#run(`cat >${file}; echo "${sha256}  ${file}" | sha256sum --check --status`, text, copyMsMax);
-  }
-
-  #read(program: "board.mjs" | "board.previous.mjs"): Promise<string> {
-    return this.#run(`cat ${program}`, "", copyMsMax);
   }
 
   /** The label of the board's data folder; 1 if it has none yet. */
@@ -107,9 +121,7 @@ export class BoardProgram {
   }
 
   get #activate(): string {
-    // A board that loses power between the two files refuses scripts, since it checks the hash of lua.mjs.
-    const lua = "if [ -e lua.next.mjs ]; then mv lua.next.mjs lua.mjs; else rm -f lua.mjs; fi";
-    const programs = this.#changesProgram ? `${lua}; mv board.next.mjs board.mjs` : "true";
+    const programs = this.#changesProgram ? "activate_programs" : "true";
     return `${programs}${this.#changesSettings ? `; mv ${settings}.next.yaml ${settings}.yaml` : ""}`;
   }
 
@@ -123,20 +135,18 @@ export class BoardProgram {
     return { text: next, keys: changedKeys(text, next) };
   }
 
-  async #run(script: string, input = "", withinMs = commandMsMax): Promise<string> {
-    const command = asRoot(["sh", "-euc", `${enter}; ${script}`]);
-    const { status, out, err } = await this.#host.run(command, input, abortedAfter(withinMs));
+  async #run(script: string, input: CommandInput = "", withinMs = commandMsMax): Promise<string> {
+    const { status, out, err } = await this.#attempt(script, input, withinMs);
     if (status === 0) return out;
     const reason = err.trim() || `status ${status}`;
     const advice = reason.startsWith("sudo:") ? " Let this user use sudo without a password." : "";
     throw new BenchFailure(`${this.#host.name}: the board's program cannot be changed (${reason}).${advice}`);
   }
-}
 
-type Stage = "" | ".previous" | ".next";
-
-/** The commands that copy both programs. An older `board.mjs` has no `lua.mjs`. */
-function copyPrograms(from: Stage, to: Stage): string {
-  const lua = `if [ -e lua${from}.mjs ]; then cp lua${from}.mjs lua${to}.mjs; else rm -f lua${to}.mjs; fi`;
-  return `cp board${from}.mjs board${to}.mjs; ${lua}`;
+  #attempt(script: string, input: CommandInput, withinMs: number): Promise<CommandResult> {
+    const steps = readFileSync(new URL("../../../../hardware/image/deploy.sh", import.meta.url), "utf8");
+    // Tests set `ADRIFT_ROOT`.
+    const lines = [`root=\${ADRIFT_ROOT:-}`, 'cd "$root/opt/adrift"', "umask 022", readNodeScript(), steps, script];
+    return this.#host.run(asRoot(["sh", "-euc", lines.join("\n")]), input, abortedAfter(withinMs));
+  }
 }

@@ -2,12 +2,12 @@ import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { connect as connectTls } from "node:tls";
-import { afterAll, beforeAll, describe, expect, it, vi } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished, vi } from "vitest";
 import { type ConnectedClient, connect } from "../../../../device/mqtt/client.ts";
 import { freePort } from "../../../../device/mqtt/free-port.fixture.ts";
 import { readKeys } from "../../../../device/mqtt/read-keys.ts";
 import { lacks } from "../../../../test/parts.fixture.ts";
-import { type Ended, runInShell } from "../../../base/shell.fixture.ts";
+import { createTestShell, type Ended, runInShell } from "../../../base/shell.fixture.ts";
 import { checkHistory } from "../../../check/index.ts";
 import { type DeployOptions, deployToRack } from "../../../cli/rack/deploy.ts";
 import { absentPerson } from "../../cutters/person.ts";
@@ -168,6 +168,34 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
     const other = (text: string) => text.replace(/adrift-needs \w+/, `adrift-needs ${"0".repeat(64)}`);
     const { status, out } = await deploy(rack.bundle("other.mjs", other));
     expect([status, JSON.parse(out).error]).toEqual([1, expect.stringContaining("lua.mjs does not belong to")]);
+  });
+
+  it("when a program is older than the previous release, then no board changes", async () => {
+    const { status, out } = await deploy(rack.bundle("old.mjs", () => 'console.log("0.6.0");'));
+    expect([status, JSON.parse(out).error]).toEqual([1, expect.stringContaining("can go back only to")]);
+  });
+
+  it("when a program cannot open the data of the boards, then none changes", async () => {
+    const bundle = rack.bundle("narrow.mjs", (text) => text.replace(/label-max \d+/, "label-max 2"));
+    const refusal = { outcome: "left", detail: expect.stringContaining("opens only formats up to 2") };
+    expect(outcomesOf(await deploy(bundle))).toMatchObject([refusal, refusal, refusal]);
+  });
+
+  it("when the last board in turn cannot be reached, then no board changes", async () => {
+    const leader = leaders.get("pi-1") ?? "";
+    const bundle = rack.bundle("later.mjs", (text) => `${text}// later\n`);
+    const ended = await rack.whileFailing(leader, "sudo", "*", () => deploy(bundle));
+    expect([ended.status, rack.additions]).toEqual([1, ["// next\n", "// next\n", "// next\n"]]);
+  });
+
+  it("given only two voters, then the command announces pauses, and updates all boards", async () => {
+    const shell = createTestShell();
+    onTestFinished(() => shell.remove());
+    const demoted = await shell.adrift(["members", "demote", "pi-3", "--bench", rack.benchFile, "--yes"]);
+    expect(demoted.status, demoted.err).toBe(0);
+    const ended = await deploy(join(rack.folder, "later.mjs"));
+    expect(ended.err).toContain("serves no client while one of them restarts");
+    expect([ended.status, rack.additions]).toEqual([0, ["// later\n", "// later\n", "// later\n"]]);
   });
 
   it("then the clients' history is valid, and each operation got its answer", async () => {

@@ -4,11 +4,12 @@ import { setTimeout as pause } from "node:timers/promises";
 import { rackCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { patient, slowAdvice } from "../../../base/patience.ts";
-import { leaderOf } from "../../cluster/agreement.ts";
+import { leaderOf, removedBoards } from "../../cluster/agreement.ts";
 import type { ClusterObserver } from "../../cluster/observer.ts";
 import { askMetadata } from "../../cluster/redundancy.ts";
 import { whyBehind, whyNoLeader } from "../members/absence.ts";
 import { Progress } from "../members/progress.ts";
+import type { NodeArchive } from "../node/node-archive.ts";
 import type { BoardProgram } from "./board-program.ts";
 import { effectsOfRestart, hasCaughtUp, inOrder, isLeader, successorOf, whyNotWithout } from "./order.ts";
 import type { Program } from "./program.ts";
@@ -21,7 +22,12 @@ export type DeployParts = {
   readonly mayPause?: boolean;
   readonly cluster: Pick<ClusterObserver, "statuses" | "carryOut" | "query">;
   /** By board. */
-  readonly programs: ReadonlyMap<string, Pick<BoardProgram, Exclude<keyof BoardProgram, "whyNotChangeTo">>>;
+  readonly programs: ReadonlyMap<
+    string,
+    Pick<BoardProgram, "sha256" | "otherSettings" | "copy" | "change" | "restore">
+  >;
+  /** Node for the boards whose own is too old for the program. */
+  readonly archives?: ReadonlyMap<string, NodeArchive>;
   /** How long a restarted board may go without progress before it follows the leader. */
   readonly followMsMax: number;
   /** Receives a sentence for each step. */
@@ -30,7 +36,7 @@ export type DeployParts = {
 };
 
 /** What the health checks around a restart need. */
-export type RestartParts = Omit<DeployParts, "program" | "programs">;
+export type RestartParts = Omit<DeployParts, "program" | "programs" | "archives">;
 
 /** The result for one board. `undone`: it runs its previous program again. `left`: nothing was changed. */
 export type BoardOutcome = {
@@ -97,8 +103,7 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
     if (parts.isInterrupted()) throw new BenchFailure("Stopped, as you asked.");
     const runsIt = program === null || (await onBoard.sha256()) === program.sha256;
     if (runsIt && (await onBoard.otherSettings()).length === 0) return { outcome: "already", detail: "" };
-    log(`${board}: copying ${what}`);
-    await onBoard.copy(program);
+    await copyTo(board, onBoard, parts);
     epoch = await awaitTurn(board, parts);
   } catch (error) {
     return { outcome: "left", detail: reasonOf(error) };
@@ -113,6 +118,17 @@ async function updateBoard(board: string, parts: DeployParts): Promise<Outcome> 
     log(`${board}: restoring the previous ${program === null ? "settings" : "program"} (${failure})`);
     return await restore(board, onBoard, failure, parts);
   }
+}
+
+/** Copies all that a board gets. It keeps running. @throws {BenchFailure} */
+export async function copyTo(
+  board: string,
+  onBoard: Pick<BoardProgram, "copy">,
+  { program, archives, log }: Pick<DeployParts, "program" | "archives" | "log">,
+): Promise<void> {
+  const node = archives?.get(board) ?? null;
+  log(`${board}: copying ${program?.version ?? "new settings"}${node === null ? "" : ` and Node ${node.version}`}`);
+  await onBoard.copy(program, node);
 }
 
 async function restore(
@@ -199,12 +215,22 @@ async function awaitRegistration(board: string, formerEpoch: number, { cluster, 
   }).catch((error: unknown) => log(reasonOf(error)));
 }
 
-/** Waits until a restarted board follows the leader, and has applied what was committed when it began to. */
-async function awaitFollowing(board: string, { cluster, log, followMsMax }: RestartParts): Promise<void> {
+/** Waits until a restarted board follows the leader, and has applied what was committed when it began to. @throws {BenchFailure} */
+export async function awaitFollowing(
+  board: string,
+  {
+    cluster,
+    log,
+    followMsMax,
+  }: Pick<RestartParts, "log" | "followMsMax"> & { readonly cluster: Pick<ClusterObserver, "statuses"> },
+): Promise<void> {
   let commitIndex: number | null = null;
   await awaitNoObstacle(patient(followMsMax), log, async (progress) => {
     const statuses = await cluster.statuses();
-    commitIndex ??= leaderOf(statuses)?.commitIndex ?? null;
+    const leader = leaderOf(statuses);
+    // The removal may have been unknown before the restart, if no board answered then.
+    if (leader !== null && removedBoards(leader).includes(board)) return null;
+    commitIndex ??= leader?.commitIndex ?? null;
     if (commitIndex !== null && hasCaughtUp(board, statuses, commitIndex)) return null;
     progress.lags(board, statuses, commitIndex);
     const reason = progress.waiting(whyBehind(board, statuses, commitIndex ?? 0));
@@ -231,7 +257,7 @@ function statusAdvice(): string {
 }
 
 /** The message of an expected failure. Rethrows any other error. */
-function reasonOf(error: unknown): string {
+export function reasonOf(error: unknown): string {
   if (error instanceof BenchFailure) return error.message;
   throw error;
 }

@@ -7,6 +7,7 @@ import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "../../../../device/errors.ts";
 import { BenchFailure } from "../../../base/bench.ts";
+import { isOutdated, previousRelease } from "./releases.ts";
 
 /** A board's program. */
 export type Program = ProgramFile & {
@@ -28,6 +29,12 @@ const versionWithinMs = 15_000;
 export async function readProgram(file: string): Promise<Program> {
   const board = await readProgramFile(file);
   const version = await readVersion(file);
+  if (isOutdated(version)) {
+    const advice = "To return to it, restore a copy of all data directories from before the upgrade.";
+    throw new BenchFailure(
+      `${file} is version ${version}, but boards can go back only to ${previousRelease}. ${advice}`,
+    );
+  }
   const [, needed] = /^\/\/ adrift-needs (\w{64}) {2}lua\.mjs$/m.exec(board.text) ?? [];
   if (needed === undefined) return { ...board, version, lua: null };
   const luaFile = join(dirname(file), "lua.mjs");

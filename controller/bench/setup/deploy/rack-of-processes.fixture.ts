@@ -13,6 +13,7 @@ import {
   mkdtempSync,
   readFileSync,
   rmSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
@@ -42,7 +43,7 @@ const run = promisify(execFile);
 const supervisor = `
 while [ ! -e "$ADRIFT_ROOT/run/end" ]; do
   if [ ! -e "$ADRIFT_ROOT/run/stopped" ]; then
-    "${process.execPath}" "$ADRIFT_ROOT/opt/adrift/board.mjs" --config "$ADRIFT_ROOT/etc/adrift/board.yaml" >>"$ADRIFT_ROOT/run/log" 2>&1 &
+    "$ADRIFT_ROOT/opt/adrift/bin/node" "$ADRIFT_ROOT/opt/adrift/board.mjs" --config "$ADRIFT_ROOT/etc/adrift/board.yaml" >>"$ADRIFT_ROOT/run/log" 2>&1 &
     echo $! >"$ADRIFT_ROOT/run/board.pid"
     wait $!
   fi
@@ -61,6 +62,7 @@ case "$1" in
     while kill -0 "$pid" 2>/dev/null; do sleep 0.05; done
     ;;
 esac
+echo "$1" >>"$ADRIFT_ROOT/../service-calls"
 `;
 
 /** Needs no password, and keeps the user. The tests in `test/rack` deploy with the real sudo. */
@@ -130,6 +132,28 @@ export class RackOfProcesses {
     await run(join(root, "bin/systemctl"), [action], { env: { PATH: this.#path, ADRIFT_ROOT: root } });
   }
 
+  /** Returns the verbs of all boards' calls of `systemctl` since the last time, in the order in which they ended. */
+  takeServiceCalls(): readonly string[] {
+    const file = join(this.folder, "service-calls");
+    const calls = readFileSync(file, { encoding: "utf8", flag: "a+" }).match(/\w+/g) ?? [];
+    rmSync(file);
+    return calls;
+  }
+
+  /** Makes a board's command fail while `work` runs, if its arguments match a shell pattern. */
+  async whileFailing<Result>(
+    board: string,
+    command: string,
+    pattern: string,
+    work: () => Promise<Result>,
+  ): Promise<Result> {
+    const file = join(this.folder, board, "bin", command);
+    const original = existsSync(file) ? readFileSync(file, "utf8") : `#!/bin/sh\nexec /bin/${command} "$@"\n`;
+    const failure = `case "$*" in ${pattern}) echo "${command} has failed" >&2; exit 1 ;; esac`;
+    writeFileSync(file, original.replace("\n", `\n${failure}\n`), { mode: 0o755 });
+    return await work().finally(() => writeFileSync(file, original));
+  }
+
   /** What a board has logged in all its boots. */
   logOf(board: string): string {
     return readFileSync(join(this.folder, board, "run/log"), "utf8");
@@ -186,8 +210,9 @@ export class RackOfProcesses {
 
   async #startBoard(name: string, origin: RackOrigin | null): Promise<void> {
     const root = join(this.folder, name);
-    for (const path of ["etc/adrift", "opt/adrift", "run", "bin"]) mkdirSync(join(root, path), { recursive: true });
+    for (const path of ["etc/adrift", "opt/adrift/bin", "run", "bin"]) mkdirSync(join(root, path), { recursive: true });
     writeFileSync(join(root, "opt/adrift/board.mjs"), this.program);
+    symlinkSync(process.execPath, join(root, "opt/adrift/bin/node"));
     if (origin?.lua) copyFileSync(origin.lua, join(root, "opt/adrift/lua.mjs"));
     const scripts = { systemctl, sudo, id: "#!/bin/sh\necho 1000\n" };
     for (const [script, text] of Object.entries(scripts)) {

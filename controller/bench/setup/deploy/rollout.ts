@@ -7,18 +7,22 @@ import type { Replication } from "../../../../hardware/model.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import { findBench } from "../../../base/named-files.ts";
 import { UserError } from "../../../base/shell.ts";
+import { listed } from "../../../base/words.ts";
 import { type RackAccess, rackAccess } from "../../cluster/access.ts";
 import { type BoardStatuses, leaderOf, removedBoards } from "../../cluster/agreement.ts";
-import type { ClusterObserver } from "../../cluster/observer.ts";
+import { ClusterObserver } from "../../cluster/observer.ts";
 import { askMetadata } from "../../cluster/redundancy.ts";
 import { replicationIn } from "../../cluster/replication.ts";
 import { type Hosts, rackHosts } from "../../cutters/hosts/command-host.ts";
 import { withoutBoards } from "./address-book.ts";
 import { BoardProgram } from "./board-program.ts";
 import { type BoardOutcome, type DeployParts, deploy, switchReplication } from "./deploy.ts";
+import { type BoardNeeds, downloadLibraries, findNeeds, isChanged, surveyBoards } from "./needs.ts";
 import { effectsOfRestart, inOrder, isLeader, whyNotWithout } from "./order.ts";
 import type { Program } from "./program.ts";
+import { isOutdated, previousRelease } from "./releases.ts";
 import { withSettingsOf } from "./settings.ts";
+import { type TogetherParts, updateTogether } from "./together.ts";
 
 /** The boards to update, and how to reach them. */
 export type Rack = {
@@ -33,24 +37,30 @@ export type Rack = {
 /** An update of the boards that are still members. */
 export type Rollout = {
   readonly rack: Rack;
+  readonly program: Program;
+  readonly needs: readonly BoardNeeds[];
+  /** The boards with a release before the previous one, and their versions. */
+  readonly outdated: ReadonlyMap<string, string>;
+  /** The boards that an unfinished update has stopped. */
+  readonly held: readonly string[];
+  /** The boards that are left out, and of which neither SSH nor a broker shows the release. */
+  readonly absent: readonly string[];
+  /** Whether the cluster has so few voters that it pauses while one of them restarts. */
+  readonly mayPause: boolean;
   /** The replication with which all boards restart together after the update; `null` if it stays. */
   readonly switchTo: Replication | null;
 };
 
 /** What an update would do to one board. */
-export type RolloutStep = {
-  readonly board: string;
-  /** The SHA-256 of its present program. */
-  readonly current: string;
-  readonly runsIt: boolean;
-  /** The keys of its `board.yaml` that change. */
-  readonly settings: readonly string[];
+export type RolloutStep = BoardNeeds & {
   readonly changesPorts: boolean;
   readonly changesReplication: boolean;
   readonly handsOver: boolean;
-  readonly obstacle: string | null;
   readonly pause: string | null;
 };
+
+/** What an update needs besides its plan. */
+export type RolloutParts = Pick<TogetherParts, "archives" | "followMsMax" | "log" | "isInterrupted">;
 
 /** The named boards of a bench's file, or all. The caller must close `hosts`. */
 export function findRack(base: string, named: readonly string[], file: string): Rack {
@@ -70,57 +80,107 @@ export function findRack(base: string, named: readonly string[], file: string): 
   return { bench, access: accessTo(bench, folder), boards, hosts: rackHosts(bench, folder), gone: [] };
 }
 
+/** Connects to a rack's brokers. @throws {ConnectError} */
+export function observe({ bench, access }: Rack): Promise<ClusterObserver> {
+  return ClusterObserver.connect({ bench, ...access });
+}
+
 /** Changes nothing. @throws {UserError} if the named boards cannot be updated */
-export function planRollout(rack: Rack, statuses: BoardStatuses, log: DeployParts["log"]): Rollout {
-  return { switchTo: replicationToSwitchTo(rack, statuses), rack: withoutRemoved(rack, statuses, log) };
+export async function planRollout(
+  named: Rack,
+  program: Program,
+  statuses: BoardStatuses,
+  log: DeployParts["log"],
+): Promise<Rollout> {
+  const switchTo = replicationToSwitchTo(named, statuses);
+  const rack = withoutRemoved(named, statuses, log);
+  const leader = leaderOf(statuses);
+  const removed = leader === null ? [] : removedBoards(leader);
+  // The other members count too, since the named boards will share a cluster with them.
+  const members = rack.bench.boards.filter(({ name }) => !removed.includes(name));
+  const addressed = members.flatMap(({ name, address }) => (address === null ? [] : [name]));
+  const survey = await surveyBoards(programsOf({ ...rack, boards: addressed }));
+  const outdated = new Map<string, string>();
+  const held: string[] = [];
+  const absent: string[] = [];
+  for (const { name } of members) {
+    const state = survey.get(name);
+    const release = typeof state === "object" ? state.release : statuses.get(name)?.version;
+    if (typeof state === "object" && state.isHeld) held.push(name);
+    if (release === undefined && !rack.boards.includes(name)) absent.push(name);
+    if (typeof release === "string" && isOutdated(release)) outdated.set(name, release);
+  }
+  const leftOut = [...outdated.keys(), ...held].filter((board) => !rack.boards.includes(board));
+  if (leftOut.length > 0) {
+    throw new UserError(
+      `A rolling update works only from ${previousRelease}, so ${listed(leftOut)} must be stopped and updated together with the others. Name no boards.`,
+    );
+  }
+  const mayPause = leader !== null && leader.voters.length <= 2;
+  const plan = { rack, program, outdated, held, absent, mayPause, switchTo };
+  return { ...plan, needs: await findNeeds(programsOf(isTogether(plan) ? rack : beforeSwitch(plan)), survey, program) };
+}
+
+/** Whether all boards that change must stop before any of them starts. */
+export function isTogether({ outdated, held }: Pick<Rollout, "outdated" | "held">): boolean {
+  return outdated.size > 0 || held.length > 0;
+}
+
+/** Lets the boards download what Node needs from their systems, and installs nothing. @throws {BenchFailure} if one cannot */
+export function prepareSystems({ rack, needs }: Rollout, log: DeployParts["log"]): Promise<void> {
+  return downloadLibraries(needs, programsOf(rack), log);
 }
 
 /** Updates one board after the other, and then switches the replication. */
 export async function rollOut(
   rollout: Rollout,
-  parts: Omit<DeployParts, "programs">,
+  cluster: ClusterObserver,
+  given: RolloutParts,
 ): Promise<readonly BoardOutcome[]> {
-  const { rack, switchTo } = rollout;
-  const outcomes = await deploy(rack.boards, { ...parts, programs: programsOf(beforeSwitch(rollout)) });
+  const { rack, program, mayPause, switchTo } = rollout;
+  const { archives, ...parts } = { ...given, cluster, program, mayPause };
+  await cluster.giveTimeToAll();
+  const outcomes = await deploy(rack.boards, { ...parts, archives, programs: programsOf(beforeSwitch(rollout)) });
   if (switchTo === null || !isDone(outcomes)) return outcomes;
   return await switchReplication({ ...parts, programs: programsOf(rack) });
 }
 
-/** The steps of a dry run, in their order. */
-export async function previewRollout(
-  rollout: Rollout,
-  program: Program,
-  cluster: ClusterObserver,
-): Promise<readonly RolloutStep[]> {
-  const rack = beforeSwitch(rollout);
-  const statuses = await cluster.statuses();
-  const programs = programsOf(rack);
-  const topics = await askMetadata(cluster);
-  const ordered = inOrder(rack.boards, statuses);
-  return await Promise.all(
-    ordered.map(async (board) => {
-      const onBoard = programs.get(board);
-      const current = (await onBoard?.sha256()) ?? "";
-      const settings = (await onBoard?.otherSettings()) ?? [];
-      const isSame = current === program.sha256 && settings.length === 0;
-      const effects = effectsOfRestart(board, statuses, topics);
-      const why = isSame
-        ? null
-        : ((await onBoard?.whyNotChangeTo(program.text)) ?? whyNotWithout(board, statuses) ?? effects.obstacle);
-      const leads = isLeader(board, statuses);
-      return {
-        board,
-        current,
-        runsIt: current === program.sha256,
-        settings,
-        changesPorts: protocols.some(({ name }) => settings.includes(name)),
-        changesReplication: settings.includes("raft"),
-        handsOver: leads,
-        obstacle: why,
-        pause: isSame ? null : effects.pause,
-      };
-    }),
+/** Stops and updates all boards that change. They start with the bench's replication. */
+export async function rollOutTogether(
+  { rack, program, needs, held }: Rollout,
+  parts: RolloutParts,
+): Promise<readonly BoardOutcome[]> {
+  const programs = programsOf({ ...rack, boards: needs.filter(isChanged).map(({ board }) => board) });
+  const outcomes = await updateTogether({ ...parts, program, programs, held, connect: () => observe(rack) });
+  return rack.boards.map(
+    (board) => outcomes.find((each) => each.board === board) ?? { board, outcome: "already", detail: "" },
   );
+}
+
+/** The steps of a dry run, in their order. @param cluster `null` for an update of all boards together */
+export async function previewRollout(
+  { rack, needs, mayPause }: Rollout,
+  cluster: ClusterObserver | null,
+): Promise<readonly RolloutStep[]> {
+  const steps = needs.map((each) => ({
+    ...each,
+    changesPorts: protocols.some(({ name }) => each.settings.includes(name)),
+    changesReplication: each.settings.includes("raft"),
+    handsOver: false,
+    pause: null,
+  }));
+  if (cluster === null) return steps;
+  const [statuses, topics] = await Promise.all([cluster.statuses(), askMetadata(cluster)]);
+  const order = inOrder(rack.boards, statuses);
+  return steps
+    .toSorted((one, other) => order.indexOf(one.board) - order.indexOf(other.board))
+    .map((step) => {
+      const handsOver = !mayPause && isLeader(step.board, statuses);
+      if (!isChanged(step)) return { ...step, handsOver };
+      const { obstacle, pause } = effectsOfRestart(step.board, statuses, topics);
+      const shortage = mayPause ? null : whyNotWithout(step.board, statuses);
+      return { ...step, handsOver, obstacle: step.obstacle ?? shortage ?? obstacle, pause };
+    });
 }
 
 /** Whether all boards run the program. */
@@ -163,7 +223,7 @@ function withoutRemoved(rack: Rack, statuses: BoardStatuses, log: DeployParts["l
 }
 
 /** Until all boards switch, each needs the cluster's replication to follow after its update, even one that differs now. */
-function beforeSwitch({ rack, switchTo }: Rollout): Rack {
+function beforeSwitch({ rack, switchTo }: Pick<Rollout, "rack" | "switchTo">): Rack {
   if (switchTo === null) return rack;
   return { ...rack, bench: { ...rack.bench, raft: { replication: switchTo === "pull" ? "push" : "pull" } } };
 }

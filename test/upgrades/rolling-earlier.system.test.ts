@@ -1,4 +1,0 @@
-import { describeRollingUpdates } from "./rolling.suite.ts";
-import { releases } from "./stored.fixture.ts";
-
-describeRollingUpdates(releases.slice(0, -1));
