@@ -39,11 +39,13 @@ class FakeRack {
   }
 
   #programOf(name: string) {
-    const step = (verb: string, program: string | null) => async () => {
-      if (this.#failing.includes(`${verb} ${name}`)) throw new BenchFailure(`${name} does not answer.`);
+    const step = (verb: string, program: string | null) => () => {
+      if (this.#failing.includes(`${verb} ${name}`))
+        return Promise.reject(new BenchFailure(`${name} does not answer.`));
       this.steps.push(verb);
       if (program !== null) this.running.set(name, program);
       expect([...this.running.values()]).not.toEqual(expect.arrayContaining(["old", "new"]));
+      return Promise.resolve();
     };
     return {
       copy: step("copy", null),
