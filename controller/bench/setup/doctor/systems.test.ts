@@ -20,7 +20,7 @@ const space = (freeKibibytes: number) =>
 const noFirmware = "Can't open device file: /dev/vcio_gencmd";
 const well: SystemFacts = {
   model: "",
-  versions: "",
+  versions: "Linux 6.12.47 aarch64\nv26.3.1",
   throttled: "throttled=0x0",
   alarm: "0",
   kernel: "",
@@ -38,6 +38,7 @@ const well: SystemFacts = {
 afterEach(() => vi.useRealTimers());
 
 test.each<[Partial<SystemFacts>, string, string]>([
+  [{ versions: "Linux 6.12.47 aarch64\nv20.19.2" }, "warning", "it has Node v20.19.2"],
   [{}, "ok", "supply and card"],
   [{ throttled: noFirmware }, "ok", "supply and card"],
   [{ alarm: "" }, "ok", "supply and card"],

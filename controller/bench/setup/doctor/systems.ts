@@ -1,7 +1,9 @@
 /** Judges what breaks a Raspberry Pi: its supply, its temperature and its card. */
 
 import { expiryMsOf } from "../../../../device/mqtt/expiry.ts";
+import { benchCommand } from "../../../base/advice.ts";
 import { wifiOffCommand } from "../../rack/find-bypasses.ts";
+import { isNewEnough, nodeMajor } from "../node/node-archive.ts";
 import { judgeExpiry } from "./expiry.ts";
 import { type Finding, ok, unchecked, warning, wrong } from "./finding.ts";
 import { type SystemFacts, unreadableLog } from "./system-probe.ts";
@@ -16,7 +18,9 @@ export type UnderVoltageTime = "now" | "earlier" | null;
 
 /** Judges one board's system. */
 export function judgeSystem(board: string, facts: SystemFacts): readonly Finding[] {
-  const findings = [judgeFirmware, judgeStorage, judgeCard, judgeCertificates].flatMap((judge) => judge(board, facts));
+  const findings = [judgeFirmware, judgeStorage, judgeCard, judgeCertificates, judgeNode].flatMap((judge) =>
+    judge(board, facts),
+  );
   if (facts.firstBoot !== "") findings.push(wrong(board, "its first boot has failed", facts.firstBoot));
   if (/^up$/m.test(facts.wifi)) {
     const cure = `Switch it off there: ${wifiOffCommand}`;
@@ -85,6 +89,13 @@ function judgeCard(board: string, { mounts, space, kernel }: SystemFacts): reado
     findings.push(unchecked(board, "the state of its card cannot be read", "Try df, mount and dmesg there, as root."));
   }
   return findings;
+}
+
+function judgeNode(board: string, { versions }: SystemFacts): readonly Finding[] {
+  const [node] = /^v\d+\.\d+\.\d+$/m.exec(versions) ?? [];
+  if (node === undefined || isNewEnough(node)) return [];
+  const cure = `Until "${benchCommand("deploy")}" has moved it, your own nodes and clients cannot run on it.`;
+  return [warning(board, `it has Node ${node}, and this version needs ${nodeMajor}`, cure)];
 }
 
 function judgeCertificates(board: string, { certificates }: SystemFacts): readonly Finding[] {
