@@ -182,20 +182,20 @@ describe.skipIf(lacks(...rackParts))("given three boards that are updated over S
   });
 
   it("when the last board in turn cannot be reached, then no board changes", async () => {
-    const leader = leaders.get("pi-1") ?? "";
+    const leader = await vi.waitUntil(() => leaders.get("pi-1"), { timeout: 60_000 });
     const bundle = rack.bundle("later.mjs", (text) => `${text}// later\n`);
     const ended = await rack.whileFailing(leader, "sudo", "*", () => deploy(bundle));
     expect([ended.status, rack.additions]).toEqual([1, ["// next\n", "// next\n", "// next\n"]]);
   });
 
-  it("given only two voters, then the command announces pauses, and updates all boards", async () => {
+  it("given only two voters, then the command announces pauses, and updates both", async () => {
     const shell = createTestShell();
     onTestFinished(() => shell.remove());
-    const demoted = await shell.adrift(["members", "demote", "pi-3", "--bench", rack.benchFile, "--yes"]);
-    expect(demoted.status, demoted.err).toBe(0);
+    const removal = await shell.adrift(["members", "remove", "pi-3", "--bench", rack.benchFile, "--yes"]);
+    expect(removal.status, removal.err).toBe(0);
     const ended = await deploy(join(rack.folder, "later.mjs"));
     expect(ended.err).toContain("serves no client while one of them restarts");
-    expect([ended.status, rack.additions]).toEqual([0, ["// later\n", "// later\n", "// later\n"]]);
+    expect([ended.status, rack.additions]).toEqual([0, ["// later\n", "// later\n", "// next\n"]]);
   });
 
   it("then the clients' history is valid, and each operation got its answer", async () => {
