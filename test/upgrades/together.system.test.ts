@@ -7,7 +7,7 @@ import { rackParts } from "../../controller/bench/setup/deploy/rack-of-processes
 import type { ConnectedClient } from "../../device/mqtt/client.ts";
 import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, Release } from "./release.fixture.ts";
-import { boards, ReleaseRack } from "./release-rack.fixture.ts";
+import { boards, ReleaseRack, until } from "./release-rack.fixture.ts";
 import { useServices } from "./services.fixture.ts";
 import { ballast, isSince, releases } from "./stored.fixture.ts";
 
@@ -32,8 +32,7 @@ describe.skipIf(lacks(...rackParts, "git") || lacksHistory()).each(outdated)("gi
     for (const [key, value] of ballast) await client.write(key, value);
     if (isSince(name, "d469036")) services = await useServices(running, name);
     writing = keepWriting(await running.connect("ben", release.library, 5_000));
-    // The boards take a snapshot every 100 entries.
-    await expect.poll(() => written.length).toBeGreaterThan(150);
+    await until("the boards have taken a snapshot", async () => written.length > 150 || null);
     running.rack.takeServiceCalls();
   });
   afterAll(async () => {
