@@ -3,21 +3,12 @@ import { defineConfig } from "vitest/config";
 import { groups } from "./test/groups.ts";
 import { nativeModules } from "./test/native-modules.ts";
 
-declare module "vitest" {
-  interface ProvidedContext {
-    /** The user's value of `NODE_EXTRA_CA_CERTS`, for tests that reach npm's registry. */
-    extraCertificates: string;
-  }
-}
-
 const usual = {
   environment: "node",
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
-  setupFiles: ["test/seed.ts", "test/child-node.fixture.mjs"],
+  setupFiles: ["test/seed.ts"],
   env: {
-    // With this variable, a board's Node 20 would first parse all certificates, which takes 70 ms.
-    NODE_EXTRA_CA_CERTS: "",
     // A test that has no mirror of its own fails, and does not download from nodejs.org.
     NODEJS_ORG_MIRROR: "no-mirror:",
     // Debian keeps programs such as mosquitto in folders that only root has in its PATH.
@@ -34,7 +25,6 @@ export default defineConfig({
   test: {
     globalSetup: "controller/base/command.fixture.ts",
     passWithNoTests: false,
-    provide: { extraCertificates: process.env["NODE_EXTRA_CA_CERTS"] ?? "" },
     projects: groups.map(({ name, files, filesAtOnce, minutesMax = 5, isThorough = false }, at) => ({
       plugins,
       test: {

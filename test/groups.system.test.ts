@@ -1,6 +1,5 @@
 import { execFileSync, spawnSync } from "node:child_process";
 import { existsSync, writeFileSync } from "node:fs";
-import { createRequire } from "node:module";
 import { join, relative } from "node:path";
 import { describe, expect, test } from "vitest";
 import { folderOf, modules } from "../scripts/lint/modules.ts";
@@ -61,20 +60,6 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
     expect(stdout).toMatch(/the slowest files\n(\d+:\d\d [ab]\.test\.js\n){2}\n/);
     expect(stdout).toMatch(/summary\nFAILED: b\.test\.js > wrong: two PASSED\n1 passed, 1 failed\n$/);
     expect(status).toBe(1);
-  });
-
-  test("virtual time is compared with plain Node on exactly the versions that the preload takes for tested", () => {
-    const { testedMajors } = createRequire(import.meta.url)("../device/program/virtual-time/untested/index.cjs");
-    const versionOf = "versionOf() { if [ $1 = with_child_node ]; then cut -d. -f1 <<<$2; else echo 26; fi; }";
-    const versionsOf = (part: string) =>
-      withParts(`tests() { [[ $* == *untested-node ]] || versionOf "$@"; }; ${versionOf}; run_part ${part}`)
-        .stdout.trim()
-        .split("\n")
-        .map(Number)
-        .toSorted();
-    expect(versionsOf("plain-node")).toEqual(testedMajors);
-    expect(versionsOf("gate-virtual-time")).toEqual([20, 26]);
-    expect(testedMajors).not.toContain(Number(withParts("echo $untested_node").stdout));
   });
 
   test("only packages that the chosen parts lack are installed", () => {

@@ -3,7 +3,6 @@
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
 import spawn from "cross-spawn";
-import { inject } from "vitest";
 import { builtPackage } from "../controller/base/command.fixture.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -17,7 +16,6 @@ export const userEnv = {
     .split(delimiter)
     .filter((path) => !path.endsWith(".bin"))
     .join(delimiter),
-  NODE_EXTRA_CA_CERTS: inject("extraCertificates"),
 };
 
 /**

@@ -45,7 +45,6 @@ const directWriters = [
   "controller/bench/running/hold.ts",
   "device/program/serve.ts",
   "device/program/virtual-time/bench.cjs",
-  "device/program/virtual-time/former.cjs",
   "device/program/virtual-time/turns.cjs",
   "device/program/virtual-time/untested/main.cjs",
   // Its output goes to a node's log.
@@ -119,7 +118,7 @@ describe("house rules", () => {
 
   test("source avoids calls that fail on laptops: see docs/internals/testing.md", () => {
     const product = code.filter(({ path }) => /^(?:controller|device)\/(?!.*\.fixture\.)/.test(path) && !isTest(path));
-    expect(linesMatching(product, /\bcpSync\(|performance\.timeOrigin/)).toEqual([]);
+    expect(linesMatching(product, /performance\.timeOrigin/)).toEqual([]);
   });
 
   test("no file contains a to-do", () => {

@@ -2,7 +2,6 @@
 
 import { type ChildProcessWithoutNullStreams, type SpawnSyncReturns, spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
-import { ownNode } from "../../test/child-node.fixture.mjs";
 import { builtCommand, type Ended } from "./command.fixture.ts";
 
 const command = await builtCommand();
@@ -20,7 +19,7 @@ export type StartedAdrift = {
 
 /** Starts `adrift` with these arguments. */
 export function startAdrift(args: readonly string[], options: Options = {}): StartedAdrift {
-  const child = spawn(ownNode.file, [...ownNode.options, command, ...args], withEnvironment(options));
+  const child = spawn(process.execPath, [command, ...args], withEnvironment(options));
   const printed = { stdout: "", stderr: "", both: "" };
   for (const stream of ["stdout", "stderr"] as const) {
     child[stream].setEncoding("utf8").on("data", (text: string) => {
@@ -34,7 +33,7 @@ export function startAdrift(args: readonly string[], options: Options = {}): Sta
 
 /** Runs `adrift` to its end. This process is blocked meanwhile, so the command cannot use a server in it. */
 export function runAdriftSync(args: readonly string[], options: Options = {}): SpawnSyncReturns<string> {
-  return spawnSync(ownNode.file, [...ownNode.options, command, ...args], {
+  return spawnSync(process.execPath, [command, ...args], {
     ...withEnvironment(options),
     encoding: "utf8",
   });

@@ -5,11 +5,11 @@ import { printable } from "../../device/printable.ts";
 import { commandText } from "../base/command-text.ts";
 import { adrift, asCalled } from "../base/invocation.ts";
 import { type ExitStatus, exitStatus, type Shell, UserError } from "../base/shell.ts";
-import { version } from "../base/version.ts";
 import { seconds } from "../base/words.ts";
 import type { SimulatedRecord, SimulatedRun } from "../experiment/run-result.ts";
 import type { Difference } from "../runs/comparison.ts";
 import { isDrawnDifferently } from "../runs/drawn-run.ts";
+import { isOfOtherRelease, needsItsRelease, releaseAdvice } from "../runs/other-release.ts";
 import { repeatAndCompare } from "../runs/repeat.ts";
 import { runFiles } from "../runs/run-files.ts";
 import { readRunFolder, type StoredExperiment } from "../runs/stored-run.ts";
@@ -34,6 +34,7 @@ export async function replay(
   if (stored.kind === "schedule") return replaySchedule(shell, stored, options);
   const kept = repeatable(stored);
   const { run, differences, isSame, isInterrupted } = await repeatAndCompare(kept, shell);
+  if (!isSame && !isInterrupted && isOfOtherRelease(kept.record)) throw needsItsRelease(kept.path, kept.record);
 
   const { seed, fingerprint } = kept.record;
   if (options.json === true) {
@@ -73,7 +74,7 @@ function textOf(
   const lines = [
     `fingerprint  kept ${printable(String(record.fingerprint))}, now ${run.fingerprint}`,
     printable(hint(kept)),
-    `"${adrift} open ${commandText([path])}" shows the run as it was stored.`,
+    releaseAdvice(path, record),
   ];
   return `${title}${first === undefined ? "" : differenceText(first)}${lines.join("\n")}\n`;
 }
@@ -84,12 +85,8 @@ function hint(kept: StoredExperiment<SimulatedRecord>): string {
   if (isDrawnDifferently(kept)) {
     return `This version of Adrift draws another scenario from seed ${record.seed}, so it ran the stored ${runFiles.experiment} instead.`;
   }
-  const { adrift } = record.versions;
-  if (adrift !== version) {
-    return `The run was kept by Adrift ${adrift}, and this is ${version}: different versions can give different runs from the same seed.`;
-  }
   return (
-    "The same code gives the same run from the same seed. So another release of Adrift stored the run, or a file in " +
-    `${path} was changed; if not, please report it with that folder.`
+    `The same code gives the same run from the same seed. So this code differs from the Adrift ${record.versions.adrift} that stored ` +
+    `the run, or a file in ${path} was changed; if not, please report it with that folder.`
   );
 }

@@ -227,7 +227,7 @@ describe("adrift replay", () => {
     expect(JSON.parse(json)).toMatchObject({ same: false, seed: 7, differences: [{ file: "history.jsonl", line: 5 }] });
   });
 
-  it("given a run of another version that differs, then it names the version as the reason", async () => {
+  it("given a run of another version that differs, then it names the release that can repeat it", async () => {
     await adrift(["run", write("short.yaml", short), "--seed", "7"]);
     const file = join(shell.folder, "runs/latest/run.json");
     const record = JSON.parse(readFileSync(file, "utf8"));
@@ -235,9 +235,9 @@ describe("adrift replay", () => {
       file,
       JSON.stringify({ ...record, fingerprint: "0", versions: { ...record.versions, adrift: "0.0.1" } }),
     );
-    const { status, out } = await adrift(["replay", "latest"]);
-    expect(status).toBe(1);
-    expect(out).toContain("kept by Adrift 0.0.1");
+    const { status, out, err } = await adrift(["replay", "latest"]);
+    expect([status, out]).toEqual([64, ""]);
+    expect(err).toMatch(/npx adrift-raft@0\.0\.1 replay .*adrift open/s);
   });
 
   it.each([

@@ -23,14 +23,14 @@ export class Comparison {
     this.#kept = kept;
   }
 
-  /** Compares the next line of the repeated run. `formerly` is another form in which it may have been stored. */
-  add(now: string, formerly = now): void {
+  /** Compares the next line of the repeated run. */
+  add(now: string): void {
     if (this.#difference !== null) return;
     this.#line += 1;
-    const line = [now, formerly].find((each) => this.#kept.startsWith(`${each}\n`, this.#offset));
-    const end = line === undefined ? this.#kept.indexOf("\n", this.#offset) : this.#offset + line.length;
+    const isEqual = this.#kept.startsWith(`${now}\n`, this.#offset);
+    const end = isEqual ? this.#offset + now.length : this.#kept.indexOf("\n", this.#offset);
     // The fingerprint covers the secrets that the stored line lacks.
-    const isSame = line !== undefined || (end !== -1 && fitsPlaceholders(this.#kept.slice(this.#offset, end), now));
+    const isSame = isEqual || (end !== -1 && fitsPlaceholders(this.#kept.slice(this.#offset, end), now));
     if (isSame) this.#offset = end + 1;
     else this.#differ(now);
   }

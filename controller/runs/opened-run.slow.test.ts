@@ -6,7 +6,7 @@ import { storyOf } from "../experiment/report/story.ts";
 import type { CoordinationEvent } from "../experiment/services/coordination/state.ts";
 import { simulate } from "../experiment/simulate.ts";
 import { summaryOf } from "../page/film/summary.ts";
-import { openedRunOf } from "./opened-run.ts";
+import { openedRunOf, repeatsAsStored } from "./opened-run.ts";
 import { storeStandInRun } from "./stand-in-run.fixture.ts";
 import { readRunFolder } from "./stored-run.ts";
 
@@ -36,6 +36,17 @@ describe("a stored run for the page", () => {
     const { experiment, bench, seed, mutant } = opened.run;
     expect([opened.kind, seed, mutant]).toEqual(["simulated", 3, null]);
     expect(simulate(experiment, bench, { seed }).fingerprint).toBe(opened.fingerprint);
+  });
+
+  it("given a run that another release has judged differently, then the page does not judge it again", async () => {
+    writeFileSync(join(folder, experimentFile.name), experimentFile.text);
+    await adrift(["run", experimentFile.name, "--seed", "3"]);
+    const kept = readRunFolder("latest", folder);
+    const other = { ...kept, record: { ...kept.record, versions: { adrift: "0.0.1", node: process.version } } };
+    const verdict = JSON.stringify({ ...JSON.parse(kept.verdict), verdict: "unknown" });
+    const quiet = { err: { write: () => undefined }, noteInterruption: () => ({ isRequested: false }) };
+    expect(await repeatsAsStored(other, quiet)).toBe(true);
+    expect(await repeatsAsStored({ ...other, verdict }, quiet)).toBe(false);
   });
 
   it("given a run on a real bench, then the film shows all that was recorded", async () => {

@@ -9,8 +9,10 @@ import { mutantNamed } from "../../sim/mutants.ts";
 import { createNetworkCounters } from "../../sim/network/network-types.ts";
 import { commandText } from "../base/command-text.ts";
 import { adrift } from "../base/invocation.ts";
-import { UserError } from "../base/shell.ts";
+import { type Shell, UserError } from "../base/shell.ts";
 import { forEmulatedBoards } from "../bench/qemu/emulation.ts";
+import { Chronicler } from "../experiment/analysis/chronicler.ts";
+import { concludeRun } from "../experiment/analysis/conclude.ts";
 import type { Judgement } from "../experiment/analysis/judge.ts";
 import { parseExperiment } from "../experiment/experiment.ts";
 import { preferNames } from "../experiment/file/target.ts";
@@ -25,7 +27,10 @@ import { FilmBuilder } from "../page/film/builder.ts";
 import type { FilmSummary } from "../page/film/film.ts";
 import type { OpenedRun } from "../page/film/opened.ts";
 import { failureOf } from "../page/film/summary.ts";
+import { isDrawnDifferently } from "./drawn-run.ts";
 import { completeEvents } from "./format-1.ts";
+import { isOfOtherRelease } from "./other-release.ts";
+import { repeat } from "./repeat.ts";
 import { runFiles } from "./run-files.ts";
 import { actionsOfStep } from "./step-actions.ts";
 import { noOutcome, parseLines, type StoredExperiment } from "./stored-run.ts";
@@ -38,6 +43,18 @@ export function openedRunOf(kept: StoredExperiment, isRepeatable = true): Opened
   const { record } = kept;
   if (record.kind !== "simulated") return recorded(kept, { ...record, history: parseLines(kept, "history") });
   return isRepeatable && !needsCampaign(record) ? simulated(kept, record) : recordedSimulation(kept, record);
+}
+
+/** Whether the page may repeat a run. It then judges it again, so a run of another release must also keep its verdict. */
+export async function repeatsAsStored(kept: StoredExperiment<SimulatedRecord>, shell: Shell): Promise<boolean> {
+  if (isDrawnDifferently(kept)) return false;
+  const { experiment, bench } = inputsOf(kept);
+  const chronicler = isOfOtherRelease(kept.record) ? new Chronicler(bench, services) : null;
+  const run = await repeat(kept, shell, (event) => chronicler?.add(event));
+  if (run.fingerprint !== kept.record.fingerprint) return false;
+  if (chronicler === null) return true;
+  const stored: Judgement = JSON.parse(kept.verdict);
+  return concludeRun(experiment, bench, run, chronicler).judgement.verdict === stored.verdict;
 }
 
 /** Whether a campaign's slow links or disk tests, which the page does not have, have changed the course of this run. */

@@ -22,9 +22,7 @@ export type Repetition = {
 /** Repeats the run, and compares its history, its events and its fingerprint with the stored ones. */
 export async function repeatAndCompare(kept: StoredExperiment<SimulatedRecord>, shell: Shell): Promise<Repetition> {
   const events = new Comparison(runFiles.events, kept.events);
-  const run = await repeat(kept, shell, (event) =>
-    events.add(JSON.stringify(event), JSON.stringify(inFormerWording(event))),
-  );
+  const run = await repeat(kept, shell, (event) => events.add(JSON.stringify(event)));
   const history = new Comparison(runFiles.history, kept.history);
   for (const event of run.history) history.add(JSON.stringify(event));
   // The stored run may have been stopped, too: then its repetition ends at the same time.
@@ -50,17 +48,4 @@ export function repeat(
   const mutant = typeof source.mutant === "string" ? findMutant(source.mutant) : undefined;
   const simulation = { experiment, bench, settings: { seed }, mutant };
   return simulateWithProgress(simulation, shell, onEvent, interrupted ? virtualUs : null);
-}
-
-const formerReasons: Readonly<Record<string, string>> = {
-  "it won the pre-vote": "a majority would vote for it",
-  "too many voters refused": "a majority refused its vote",
-};
-
-/** The event as releases stored it that did not record the votes of a new leader, so that their runs can be compared line by line. */
-function inFormerWording(recorded: RunEvent): RunEvent {
-  if (recorded.kind !== "board" || recorded.event.type !== "role") return recorded;
-  const { votes, ...event } = recorded.event;
-  const reason = votes === undefined ? (formerReasons[event.reason] ?? event.reason) : "a majority voted for it";
-  return { ...recorded, event: { ...event, reason } };
 }

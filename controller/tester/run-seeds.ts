@@ -41,8 +41,7 @@ export function runHere(
   const runNamed = async (name: StageName): Promise<ReportedRun> => {
     const staged =
       program.kind === "command" ? { ...program, command: commandInStage(program.command, name) } : program;
-    const { storedFormat } = plan.settings;
-    const { run, runs, again } = await runStage({ ...stage, name, storedFormat }, staged, tools, watcher);
+    const { run, runs, again } = await runStage({ ...stage, name }, staged, tools, watcher);
     const { result, judged, stageCase } = run;
     const costs = measureRun(result, demands.workload);
     return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };

@@ -20,8 +20,6 @@ import type { BenchLine, TurnTimes } from "./protocol/lines.ts";
 
 /** Set by the preload. */
 const virtualTime: { wallClockMs(): number } | undefined = Reflect.get(process, Symbol.for("adrift.virtualTime"));
-/** In replays of runs before format 8, the process ends its turns itself, and ignores asynchronous work. */
-const isFormerRun = variable("ADRIFT_FORMER_TIME") !== undefined;
 /** Missing under Maelstrom, and if the bench's environment does not reach the process, as in a container. */
 const benchSeed = variable("ADRIFT_SEED");
 const withoutEnvironment =
@@ -43,7 +41,6 @@ export function serve(program: AsyncProgram): void {
 
 /** Like `serve`, but passes each outgoing line to `write`. */
 export function serveTo(write: (line: string) => void, program: AsyncProgram): void {
-  if (isFormerRun) Reflect.get(process, Symbol.for("adrift.keepOwnTurns"))?.();
   let node: ServedNode | null = null;
   const input = createInterface({ input: process.stdin });
   input.on("line", (line) => {
@@ -71,7 +68,7 @@ class ServedNode implements EventLoop {
   readonly #init: Message;
   readonly #write: (line: string) => void;
   readonly #turns: Turns;
-  /** Also set without the bench's environment. In real time, such a process could not detect that it may save. */
+  /** Set only without the bench's environment. In real time, such a process could not detect that it may save. */
   readonly #keepsTurns: boolean;
   /** The messages that have arrived during an asynchronous start; `null` at all other times. */
   #early: TimedMessage[] | null = null;
@@ -84,11 +81,9 @@ class ServedNode implements EventLoop {
     this.#id = id;
     this.#init = init;
     this.#write = write;
-    const lacksPreload = turns === true && virtualTime === undefined && !isFormerRun;
-    this.#keepsTurns = isFormerRun || (lacksPreload && benchSeed === undefined);
-    if (lacksPreload && this.#keepsTurns) this.#report({ type: "caveat", caveat: withoutEnvironment });
-    const loop = isFormerRun ? undefined : this;
-    this.#turns = startProgram((node) => this.#start(program, node), { id, ids, saved, seed }, loop);
+    this.#keepsTurns = turns === true && virtualTime === undefined && benchSeed === undefined;
+    if (this.#keepsTurns) this.#report({ type: "caveat", caveat: withoutEnvironment });
+    this.#turns = startProgram((node) => this.#start(program, node), { id, ids, saved, seed }, this);
     if (this.#keepsTurns) this.#answerInit();
     this.#act(init.at, null);
   }
@@ -143,7 +138,7 @@ class ServedNode implements EventLoop {
       return started;
     }
     const handlers = {};
-    if (!isFormerRun) void this.#finishStart(started, handlers);
+    void this.#finishStart(started, handlers);
     return handlers;
   }
 

@@ -10,8 +10,8 @@ const { pathToFileURL } = require("node:url");
 const { promisify } = require("node:util");
 const { Worker } = require("node:worker_threads");
 
-const sqlite = process.getBuiltinModule("node:sqlite");
-const Database = sqlite?.Database ?? sqlite?.DatabaseSync;
+const sqlite = require("node:sqlite");
+const Database = sqlite.Database ?? sqlite.DatabaseSync;
 const { O_CREAT, O_RDONLY } = fs.constants;
 
 /** Each gets the functions of `node:fs` in one of their three styles, and a function that makes a path of a name. */
@@ -113,8 +113,6 @@ const others = {
     process.chdir(before);
   },
   "a generated module": async (at) => {
-    // The loaders of older versions look for files without the preload's knowledge.
-    if (Number.parseInt(process.versions.node, 10) < 24) return null;
     fs.writeFileSync(at("new.cjs"), "module.exports = 1;");
     fs.writeFileSync(at("new.mjs"), "export default 2;");
     return [require(resolve(at("new.cjs"))), (await import(pathToFileURL(at("new.mjs")))).default];
@@ -129,7 +127,7 @@ const others = {
 const rowsOf = (path) => new Database(path).prepare("select * from t").all();
 const insert = (database, name = "t") => database.exec(`insert into ${name} values ('new')`);
 
-const ofSqlite = Database && {
+const ofSqlite = {
   Database: (at) => insert(new Database(at("old.db"))),
   DatabaseSync: (at) => insert(new sqlite.DatabaseSync(Buffer.from(at("old.db")))),
   "a URI": (at) => insert(new Database(`file:${encodeURI(at("old.db"))}?mode=rw`)),
@@ -149,7 +147,7 @@ const ofSqlite = Database && {
   "VACUUM INTO in a template":
     Database.prototype.createTagStore &&
     ((at) => void new Database(at("old.db")).createTagStore().run`vacuum into ${at("new.db")}`),
-  backup: (at) => sqlite.backup?.(new Database(at("old.db")), at("new.db")),
+  backup: (at) => sqlite.backup(new Database(at("old.db")), at("new.db")),
 };
 
 const writer = (path) => `require("node:fs").appendFileSync(${JSON.stringify(path)}, "new")`;
@@ -191,7 +189,7 @@ function prepare(place, isRealTime) {
     fs.mkdirSync(`${folder}/folder`, { recursive: true });
     for (const name of ["file", "folder/inner"]) fs.writeFileSync(`${folder}/${name}`, `the user's ${name}`);
     fs.symlinkSync("file", `${folder}/link`);
-    if (!Object.values(ofSqlite ?? {}).includes(change)) continue;
+    if (!Object.values(ofSqlite).includes(change)) continue;
     const database = new Database(`${folder}/old.db`);
     database.exec(
       "pragma synchronous = off; pragma journal_mode = wal; create table t (a); insert into t values ('old')",

@@ -1,4 +1,4 @@
-/** Imitates future versions of Node, with changes that bypass the preload. A correct program must never be blamed for those. */
+/** Imitates other versions of Node, some with changes that bypass the preload. A correct program must never be blamed for those. */
 
 import { join } from "node:path";
 import { afterEach, expect, test, vi } from "vitest";
@@ -84,4 +84,31 @@ test.each([
 test.each(["node", "function"] as const)("the same holds for a %s that reads messages", async (kind) => {
   expect(await testWith("", kind)).toMatchObject({ verdict: "valid", time: "virtual" });
   expect(await testWith(nativeFlush, kind)).toMatchObject({ verdict: "valid", time: "real" });
+});
+
+const withVersion = (version: string) => `Object.defineProperty(process.versions, "node", { value: "${version}" });`;
+
+test.each(["server", "node"] as const)("a %s in an older Node runs in real time", async (kind) => {
+  const result = await testWith(withVersion("24.0.0"), kind);
+  expect(result).toMatchObject({ verdict: "valid", time: "real" });
+  expect(JSON.stringify(result)).toContain("runs in Node.js 24.0.0, and virtual time needs Node.js 26");
+});
+
+test.each(["server", "node"] as const)("a %s in a Node that cannot be guarded gets no verdict", async (kind) => {
+  const result = await testWith(withVersion("18.0.0"), kind);
+  expect(result).toMatchObject({ verdict: "unknown" });
+  expect(JSON.stringify(result)).toContain("starts Node.js 18.0.0, in which Adrift cannot guard");
+});
+
+test("a program that contains the `serve` of 0.4.0 runs in real time", async () => {
+  write("old.cjs", `process[Symbol.for("adrift.keepOwnTurns")]?.(); ${programs.node}`);
+  const { out } = await run("test -w echo --node-count 2 --time-limit 1 -- node old.cjs");
+  expect(out).toMatch(/VALID.*Update\s+adrift-raft/s);
+});
+
+test.each(["", " --node n0"])("a replay%s in an older Node is refused", async (options) => {
+  await testWith(null, "node");
+  write("imitation.cjs", withVersion("24.0.0"));
+  const { status, err } = await run(`replay latest${options}`);
+  expect([status, err]).toEqual([64, expect.stringMatching(/cannot be repeated, because .* Node\.js 24/s)]);
 });

@@ -8,7 +8,6 @@
  *   --options="..."   replace `--nemesis all`, as with `--options="--nemesis power-cut --time-limit 10"`
  */
 
-import { isBuiltin } from "node:module";
 import { resolve } from "node:path";
 import { parseArgs } from "node:util";
 import { builtCommand } from "../../controller/base/command.fixture.ts";
@@ -34,10 +33,6 @@ const repairs: Outcome[] = [];
 
 printRow("pair", "bug", "broken guarantee", "run", "CPU s", "repair", "CPU s");
 for (const pair of pairs.filter(({ name }) => names.length === 0 || names.includes(name))) {
-  if (pair.needs !== undefined && !isBuiltin(pair.needs)) {
-    printRow(pair.name, `skipped: Node ${process.versions.node} lacks ${pair.needs}`);
-    continue;
-  }
   const bug = pair.hasNoBug ? undefined : await testService(pair, "bug", command);
   const repair = values.bugs ? undefined : await testService(pair, "repair", command);
   if (bug === undefined && repair === undefined) continue;

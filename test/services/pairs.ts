@@ -8,8 +8,6 @@ export type Pair = {
   readonly nodeCount: number;
   /** A correct service that is easy to mistake for a broken one. */
   readonly hasNoBug?: true;
-  /** A built-in module that older versions of Node lack. */
-  readonly needs?: string;
 };
 
 export const pairs: readonly Pair[] = [
@@ -20,7 +18,7 @@ export const pairs: readonly Pair[] = [
   { name: "unflushed-unlink", model: "counter", nodeCount: 1 },
   { name: "torn-tail", model: "register", nodeCount: 1 },
   { name: "early-group-commit", model: "write-once", nodeCount: 1 },
-  { name: "missing-transaction", model: "register", nodeCount: 1, needs: "node:sqlite" },
+  { name: "missing-transaction", model: "register", nodeCount: 1 },
 
   { name: "fire-and-forget", model: "write-once", nodeCount: 3 },
   { name: "unflushed-replica", model: "write-once", nodeCount: 3 },

@@ -4,6 +4,7 @@ import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { extname, join } from "node:path";
 import { afterAll, describe, expect, inject, onTestFinished, test } from "vitest";
 import { createTestShell } from "../../controller/base/shell.fixture.ts";
+import { version } from "../../controller/base/version.ts";
 import { prepare } from "../../controller/runs/prepare.ts";
 import { enabledPorts } from "../../device/board/configuration/enabled-ports.ts";
 import { readBoardConfiguration } from "../../device/board/configuration/read-configuration.ts";
@@ -57,12 +58,11 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect((await open("emulated")).run).toMatchObject({ recordedOn: "qemu", bench: { timing: { heartbeatMs: 200 } } });
   });
 
-  test("then a run whose files would now be refused as misleading opens, and is repeated", async () => {
+  test("then a run whose files would now be refused as misleading opens", async () => {
     cpSync(join(folder, "simulated"), join(folder, "misleading"), { recursive: true });
     const experiment = "duration: 2.000s\nworkload: { clients: 2.000 }\nexpect: [no-late-writes]\n";
     writeFileSync(join(folder, "misleading", "experiment.yaml"), experiment);
     expect((await open("misleading")).run.experiment.workload.clients).toBe(2);
-    expect(await adrift(["replay", "misleading"])).toMatchObject({ status: 1, err: "" });
     expect(await adrift(["run", join("misleading", "experiment.yaml")])).toMatchObject({ status: 64 });
   });
 
@@ -79,35 +79,17 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect(JSON.parse(out).verdict).toBe((stored.history ?? stored).verdict);
   });
 
-  test("then a simulated run is repeated and compared", async () => {
-    const { status, out } = await adrift(["replay", "simulated", "--json"]);
-    const { same, fingerprints } = JSON.parse(out);
-    expect(fingerprints.kept).toBe(JSON.parse(read("simulated", "run.json")).fingerprint);
-    expect([same, status]).toEqual(fingerprints.kept === fingerprints.now ? [true, 0] : [false, 1]);
-  });
-
-  // The seed that 877193d6 stored also has faults during the bootstrap in this version.
-  const isDrawnToday = isSince(release, "d469036") && release !== "877193d6";
-
-  test.runIf(isDrawnToday)(
-    "then a run of a campaign is repeated from its seed, which still gives its scenario",
-    async () => {
-      const { out, err } = await adrift(["replay", "fuzz"]);
-      expect([out, err]).toEqual([expect.stringMatching(/^THE SAME|The run was kept by Adrift/), ""]);
+  test.each(runs.filter((run) => run !== "local"))(
+    "then the replay of the %s run is the same, or names the release that can repeat it",
+    async (run) => {
+      const { status, out, err } = await adrift(["replay", run]);
+      if (status === 0) return expect(out).toMatch(/^THE SAME/);
+      const { versions } = JSON.parse(read(run, "run.json"));
+      expect(out + err).toContain(`npx adrift-raft@${versions.adrift} replay ${join(folder, run)}\n`);
+      expect(out + err).toContain(`adrift open ${join(folder, run)}`);
+      if (versions.adrift !== version) expect([status, out]).toEqual([64, ""]);
     },
   );
-
-  test("then a run of a campaign is repeated from its files, if its seed now gives another scenario", async () => {
-    const record = JSON.parse(read("fuzz", "run.json"));
-    const seed = record.seed + (isDrawnToday ? 4 : 0);
-    cpSync(join(folder, "fuzz"), join(folder, "redrawn"), { recursive: true });
-    writeFileSync(join(folder, "redrawn", "run.json"), JSON.stringify({ ...record, seed }));
-    const files = ["fuzz/experiment.yaml", "--bench", "fuzz/bench.yaml"];
-    await adrift(["run", ...files, "--mutant", record.source.mutant, "--seed", String(seed)]);
-    const { out } = await adrift(["replay", "redrawn"]);
-    expect(out).toContain(`now ${JSON.parse(read("runs/latest", "run.json")).fingerprint}`);
-    expect(out).toContain("it ran the stored experiment.yaml instead");
-  });
 
   test.each(runsOfOwnNodes.filter((run) => !runsWithSteps.includes(run)))(
     "then the timeline of the %s run of own nodes has all its requests",
@@ -122,14 +104,6 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     expect(detailed.filter(({ kind, from }) => kind === "request" && from.startsWith("c"))).toHaveLength(
       countCalls(run),
     );
-  });
-
-  test.each(runsOfOwnNodes)("then the %s run of own nodes is repeated", async (run) => {
-    const { out } = await adrift(["replay", run, "--json"]);
-    expect(JSON.parse(out).fingerprints).toEqual({
-      kept: JSON.parse(read(run, "run.json")).fingerprint,
-      now: expect.any(String),
-    });
   });
 
   test("then its built-in benches load, and its built-in experiments can run on them", () => {
@@ -159,21 +133,6 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
     const data = await openDataFolder(join(folder, "data"));
     await data.close();
     expect(data.boot).toBeGreaterThan(before);
-  });
-});
-
-// Their programs now draw other random numbers, so a replay takes another course.
-describe.each([
-  { release: "06df1a3b", run: "model", content: "file operations and power cuts", verdict: "valid" },
-  { release: "f32f27a2", run: "model", content: "a write that a power cut loses", verdict: "invalid" },
-  { release: "f32f27a2", run: "http", content: "HTTP servers and partitions", verdict: "valid" },
-] as const)("given a run of $release with $content", ({ release, run, verdict }) => {
-  test(`then its replay blames the release for the difference, and the run stays ${verdict}`, async () => {
-    const shell = createTestShell();
-    onTestFinished(() => shell.remove());
-    unpack(readStored(release, "runs"), shell.folder);
-    expect((await shell.adrift(["replay", run])).out).toContain("Another release of Adrift recorded this run");
-    expect(JSON.parse(readFileSync(join(shell.folder, run, "verdict.json"), "utf8")).verdict).toBe(verdict);
   });
 });
 

@@ -26,7 +26,7 @@ export async function bundle(options: BuildOptions): Promise<string> {
     bundle: true,
     platform: "node",
     format: "esm",
-    target: "node20.19",
+    target: "node26",
     banner: { js: withRequire },
     logLevel: "silent",
     ...options,

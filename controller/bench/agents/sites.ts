@@ -4,8 +4,10 @@ import { createHash } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { Connection } from "../../../device/mqtt/connection.ts";
+import { printable } from "../../../device/printable.ts";
 import { controllerName, topicsOf } from "../../../device/transport/topics.ts";
 import type { Bench } from "../../../hardware/bench.ts";
+import { benchCommand } from "../../base/advice.ts";
 import { BenchFailure, type ExperimentBench, type Sites } from "../../base/bench.ts";
 import type { RackAccess } from "../cluster/access.ts";
 import { abortedAfter } from "../cutters/deadline.ts";
@@ -32,6 +34,7 @@ export function localSites({ kind, placeOf }: ExperimentBench, agent: string): S
 const copyMsMax = 120_000;
 /** Tests set `ADRIFT_ROOT`. */
 const root = `"\${ADRIFT_ROOT:-}"`;
+const node = `${root}/opt/adrift/bin/node`;
 const folders = `${root}/var/lib/adrift-nodes`;
 
 /** The boards of a rack. Only a user who is root on them over SSH can start an agent. @param folder that of the bench's file */
@@ -57,15 +60,21 @@ export function rackSites(bench: Bench, folder: string, { brokers, keys }: RackA
         `find ${folders} -mindepth 1 -maxdepth 1 -mtime +0 -exec rm -rf {} +`,
         `cat >${file}`,
         `test "$(sha256sum <${file})" = "${sha256}  -"`,
+        `${node} --version`,
       ].join("; ");
-      const { status, err } = await host.run(asRoot(["sh", "-euc", script]), agent, abortedAfter(copyMsMax));
+      const { status, out, err } = await host.run(asRoot(["sh", "-euc", script]), agent, abortedAfter(copyMsMax));
       if (status !== 0 || host.place.kind !== "ssh") {
         const advice = err.startsWith("sudo:") ? " Let this user use sudo without a password." : "";
         throw new BenchFailure(
           `${host.name}: the program cannot be copied (${err.trim() || `status ${status}`}).${advice}`,
         );
       }
-      const start = `exec ${root}/opt/adrift/bin/node ${file} ${root}/etc/adrift/board.yaml`;
+      if (Number.parseInt(out.slice(1), 10) < 26) {
+        throw new BenchFailure(
+          `${host.name} has Node ${printable(out.trim())}, but this run needs Node 26 there. Update the rack with "${benchCommand("deploy")}".`,
+        );
+      }
+      const start = `exec ${node} ${file} ${root}/etc/adrift/board.yaml`;
       return sessionOverSsh(host.place, asRoot(["sh", "-c", start]));
     },
     remote: {

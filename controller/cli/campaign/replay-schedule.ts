@@ -6,6 +6,7 @@ import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
 import { count } from "../../base/words.ts";
 import { Comparison } from "../../runs/comparison.ts";
 import { findMutant } from "../../runs/mutant.ts";
+import { isOfOtherRelease, needsItsRelease } from "../../runs/other-release.ts";
 import { runFiles } from "../../runs/run-files.ts";
 import type { StoredSchedule } from "../../runs/stored-run.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
@@ -19,6 +20,7 @@ export function replaySchedule({ out }: Shell, stored: StoredSchedule, options: 
   const differences = comparison.finish();
   const { fingerprint, violation } = outcome;
   const same = differences.length === 0 && fingerprint === stored.fingerprint;
+  if (!same && isOfOtherRelease(stored)) throw needsItsRelease(path, stored);
   if (options.json === true) {
     const fingerprints = { kept: stored.fingerprint, now: fingerprint };
     out.write(`${JSON.stringify({ same, seed, fingerprints, differences, run: path }, null, 2)}\n`);

@@ -1,4 +1,4 @@
-/** A stored run is repeated as it was run: in an earlier format, with the faults of that time. */
+/** A stored run is repeated as it was run. */
 
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -7,32 +7,6 @@ import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
 afterAll(remove);
-
-const program = `export default (node) => ({
-  write: (body) => (node.ids.forEach((to) => node.send(to, { ...body, type: "copy" })), {}),
-  copy: () => undefined,
-  read: () => ({ type: "error", code: 11 }),
-  cas: () => ({ type: "error", code: 11 }),
-});
-`;
-
-const listed = "partition,one-way,noise,crash,pause,lie";
-const third = "--time-limit 8 --rate 100 --seed 3";
-
-test.each([
-  [1, listed, "0e80bf0302ba7a41"],
-  [1, `${listed} --bench two-switches`, "8290fb7ec8ee55a5"],
-  [6, `${listed} ${third}`, "14dafab968461c93"],
-  [6, `all ${third}`, "f833fce9616cc22a"],
-])("the label %i decides which faults the replay of --nemesis %s draws", async (label, options, formerFingerprint) => {
-  writeFileSync(join(folder, "copies.mjs"), program);
-  await adrift(`test --nemesis ${options} --nemesis-interval 0.1 copies.mjs`.split(" "));
-  const replay = async () => JSON.parse((await adrift(["replay", "latest", "--json"])).out);
-  expect(await replay()).toMatchObject({ same: true });
-  const record = join(folder, "runs/latest/run.json");
-  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 11', `"format": ${label}`));
-  expect((await replay()).fingerprints.now).toBe(formerFingerprint);
-});
 
 test("a replay that differs names the run's version of Node, if that is another one", async () => {
   writeFileSync(join(folder, "echo.mjs"), "export default () => ({ echo: ({ echo }) => ({ echo }) });");
@@ -47,16 +21,37 @@ test("a replay that differs names the run's version of Node, if that is another 
   );
 });
 
-test("a replay that differs does not blame the program if another release recorded the run", async () => {
-  writeFileSync(join(folder, "echo.mjs"), "export default () => ({ echo: ({ echo }) => ({ echo }) });");
+const echo = (answer: string) => `export default () => ({ echo: ({ echo }) => ({ echo: ${answer} }) });`;
+
+/** Stores a run, as if another release had recorded it. */
+async function storeAs(format: number, release: string): Promise<void> {
+  writeFileSync(join(folder, "echo.mjs"), echo("0"));
   await adrift("test -w echo --time-limit 1 echo.mjs".split(" "));
   const path = join(folder, "runs/latest/run.json");
   const record = JSON.parse(readFileSync(path, "utf8"));
-  const versions = { ...record.versions, adrift: "0.5.9" };
-  writeFileSync(path, JSON.stringify({ ...record, versions, fingerprint: "0123456789abcdef" }));
+  writeFileSync(path, JSON.stringify({ ...record, format, versions: { ...record.versions, adrift: release } }));
+}
+
+test("a failure of 0.7.0 is repeated, also with the repaired program, and a difference names that release", async () => {
+  await storeAs(10, "0.7.0");
+  expect(await adrift(["replay", "latest"])).toMatchObject({ status: 0 });
+  writeFileSync(join(folder, "echo.mjs"), echo("echo"));
   const { out } = await adrift(["replay", "latest"]);
-  expect(out).toMatch(/DIFFERENT.*Another release of Adrift recorded this run/s);
+  expect(out).toMatch(/DIFFERENT.*the stored verdict stands.*npx adrift-raft@0\.7\.0 replay .*adrift open/s);
   expect(out).not.toContain("Was the program changed");
+});
+
+test.each([[""], [" --node n0 -- node other.js"]])("a run of 0.6.0 is left to that release%s", async (options) => {
+  await storeAs(9, "0.6.0");
+  const { status, out, err } = await adrift(`replay latest${options}`.split(" "));
+  expect([status, out]).toEqual([64, ""]);
+  expect(err).toContain(`  npx adrift-raft@0.6.0 replay ${join(folder, "runs/latest")}${options}\n`);
+});
+
+test("a run cannot make the advised command install another package", async () => {
+  await storeAs(9, "npm:other");
+  const { status, err } = await adrift(["replay", "latest"]);
+  expect([status, err]).toEqual([64, expect.not.stringContaining("adrift-raft@")]);
 });
 
 const server = `#!/usr/bin/env node

@@ -3,11 +3,10 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
-import { version } from "../../base/version.ts";
 import { count, listed } from "../../base/words.ts";
-import { labels } from "../../runs/schemas.ts";
+import { isOfOtherRelease, releaseAdvice } from "../../runs/other-release.ts";
 import type { StoredTestRun } from "../../runs/stored-run.ts";
-import { type RepeatedTestRun, repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
+import { nodeOptions, type RepeatedTestRun, repeatNode, repeatTestRun } from "../../runs/tester/repeat.ts";
 import { NodeFailure } from "../../tester/programs/failures.ts";
 import { comparisonWord, differenceText } from "../replay-text.ts";
 
@@ -36,30 +35,37 @@ export async function replayTestRun(
       run: testRun.path,
     };
     shell.out.write(`${JSON.stringify(document, null, 2)}\n`);
+    if (isSame === false) shell.err.write(releaseNote(testRun));
   } else if (isSame === null) shell.out.write("Stopped before the end: the runs were not compared.\n");
   else shell.out.write(textOf(testRun, repeated, isSame, shell));
   return isSame === null ? exitStatus.unknown : isSame ? exitStatus.done : exitStatus.failed;
 }
 
 function textOf(
-  { record }: StoredTestRun,
+  testRun: StoredTestRun,
   { result: { events, fingerprint, hasThreads }, differences, variables }: RepeatedTestRun,
   isSame: boolean,
   shell: Shell,
 ): string {
+  const { record } = testRun;
   const title = `${comparisonWord(isSame, shell.out)}  ${printable(`${record.workload}, seed ${record.seed}`)}\n\n`;
   if (isSame) return `${title}All ${events.length} events and the fingerprint ${fingerprint} are identical.\n`;
-  const isOwn = record.format === labels.at(-1) && record.versions.adrift === version;
-  const cause = isOwn
-    ? "Was the program changed since?"
-    : "Another release of Adrift recorded this run. Its simulation may differ from this one's, even for an unchanged program. " +
-      "The stored verdict is not affected.";
   const threads = hasThreads === true ? "The program's own scheduler orders its threads, so its runs may differ. " : "";
   const node =
     record.versions.node === process.version
       ? ""
       : `Node ${printable(record.versions.node)} recorded this run. A Node.js program may run differently on ${process.version}.\n`;
-  return `${title}${differences.map(differenceText).join("")}${variablesText(variables)}${threads}${cause}\n${node}`;
+  const cause = releaseNote(testRun) || `Was the program changed since?\n${node}`;
+  return `${title}${differences.map(differenceText).join("")}${variablesText(variables)}${threads}${cause}`;
+}
+
+/** Empty for a run of this release. */
+function releaseNote({ path, record }: StoredTestRun, options: readonly string[] = []): string {
+  if (!isOfOtherRelease(record)) return "";
+  return (
+    `Another release, Adrift ${printable(record.versions.adrift)}, recorded this run. Unless you have changed the program, that ` +
+    `explains the difference, and the stored verdict stands.\n${releaseAdvice(path, record, options)}\n`
+  );
 }
 
 function variablesText({ used, missing }: RepeatedTestRun["variables"]): string {
@@ -85,11 +91,12 @@ async function replayOne(
       shell.out.write(
         `, and then:\n  kept  ${stringifyExact(kept)}\n  now   ${now === null ? "(nothing more)" : stringifyExact(now)}\n`,
       );
+      shell.out.write(releaseNote(testRun, nodeOptions(node, program)));
     }
     return difference === null ? exitStatus.done : exitStatus.failed;
   } catch (error) {
     if (!(error instanceof NodeFailure)) throw error;
-    shell.out.write(`${error.message}\n`);
+    shell.out.write(`${error.message}\n${releaseNote(testRun, nodeOptions(node, program))}`);
     return exitStatus.failed;
   }
 }

@@ -21,20 +21,7 @@ test("a stage fails with exit status 1, and with a command that repeats the run 
   expect(JSON.parse(again.out)).toMatchObject({ violation, fingerprint });
 });
 
-test("a stage is stored in format 11, and one of version 0.3.0 repeats with that version's values", async () => {
-  writeFileSync(join(folder, "raft.js"), forgetful);
-  const schedule = "read:A,write:A,cas:A,swaps:A,cut:A";
-  const { run } = JSON.parse(
-    (await adrift(["test", "--json", "--stage", "split", "--schedule", schedule, "raft.js"])).out,
-  );
-  const record = JSON.parse(readFileSync(join(run, "run.json"), "utf8"));
-  expect(record.format).toBe(11);
-  writeFileSync(join(run, "run.json"), JSON.stringify({ ...record, format: 4 }));
-  const recordedByThatVersion = "4c8d914cb6e8921d";
-  expect(JSON.parse((await adrift(["replay", "--json", run])).out).fingerprints.now).toBe(recordedByThatVersion);
-});
-
-test("a stage with steps that version 0.4.0 lacks is stored in format 11, and repeats", async () => {
+test("a stage is stored in format 11, and repeats", async () => {
   writeFileSync(join(folder, "raft.js"), forgetful);
   const words = ["test", "--json", "--stage", "split", "--schedule", "reorder,write:A,heal,replay:B,audit:B"];
   const { run } = JSON.parse((await adrift([...words, "raft.js"])).out);

@@ -6,9 +6,7 @@ import { type Shell, UserError } from "../../base/shell.ts";
 import type { OpenedRun } from "../../page/film/opened.ts";
 import { readFreeExperiment, readSite, type Site } from "../../page/site.ts";
 import { readWalkthroughPage } from "../../page/walkthrough-site.ts";
-import { isDrawnDifferently } from "../drawn-run.ts";
-import { openedRunOf } from "../opened-run.ts";
-import { repeat } from "../repeat.ts";
+import { openedRunOf, repeatsAsStored } from "../opened-run.ts";
 import { runFiles } from "../run-files.ts";
 import { readFrom, readRunFolder, type StoredExperiment } from "../stored-run.ts";
 import { openedTestRunOf } from "../tester/opened-test-run.ts";
@@ -41,10 +39,8 @@ export async function siteOf(runs: readonly string[], choice: BenchChoice, shell
 async function openStored(kept: StoredExperiment, given: string, shell: Shell): Promise<OpenedRun | null> {
   const { record } = kept;
   if (record.kind !== "simulated") return openedRunOf(kept);
-  const simulated = { ...kept, record };
-  const repeated = isDrawnDifferently(simulated) ? null : await repeat(simulated, shell, () => undefined);
+  const isSame = await repeatsAsStored({ ...kept, record }, shell);
   if (shell.noteInterruption().isRequested) return null;
-  const isSame = repeated?.fingerprint === record.fingerprint;
   if (!isSame) {
     shell.err.write(
       `${given}: this version of Adrift runs it differently. The page shows its records, without messages.\n`,

@@ -5,7 +5,7 @@ import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { printable } from "../../../device/printable.ts";
-import { fingerprintOf, type NodeEvent } from "../../../sim/nodes/nodes.ts";
+import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { CleanupProcess } from "../../base/child/cleanup-process.ts";
 import { commandText } from "../../base/command-text.ts";
 import { adrift, asCalled } from "../../base/invocation.ts";
@@ -13,11 +13,11 @@ import { type Shell, UserError } from "../../base/shell.ts";
 import { LogFile } from "../../bench/local/log-file.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { type ProgramExperiment, parseProgramExperiment } from "../../experiment/programs/program-experiment.ts";
-import { predates } from "../../tester/plan/settings.ts";
 import type { Draw } from "../../tester/plan/swarm.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
 import { scriptedWorkload } from "../../tester/plan/workloads/model-script.ts";
 import type { RequestScript } from "../../tester/plan/workloads/workload.ts";
+import { OutsideWorld } from "../../tester/programs/failures.ts";
 import { findCommand, isModule } from "../../tester/programs/find-program.ts";
 import { RunGuard, strongestGuarding } from "../../tester/programs/guard/run-guard.ts";
 import { commandInStage } from "../../tester/programs/mit/build.ts";
@@ -28,6 +28,7 @@ import type { TestPlan } from "../../tester/test-plan.ts";
 import { isOfSocket } from "../../tester/verdict/socket-traffic.ts";
 import { DataDirectories } from "../../tester/world/disk/data-directories.ts";
 import { Comparison, type Difference } from "../comparison.ts";
+import { needsItsRelease } from "../other-release.ts";
 import { runFiles } from "../run-files.ts";
 import { requestScriptSchema, testVerdictSchema } from "../schemas.ts";
 import { variablesIn } from "../secrets/placeholder.ts";
@@ -51,15 +52,22 @@ export type RepeatedTestRun = {
 
 type StoredScript = RequestScript & { readonly variant?: Variant | undefined; readonly draw?: Draw | undefined };
 
+/** Runs with a lower label had other faults, requests and timing. */
+const repeatableLabelMin = 10;
+
 /** Repeats a stored test run, and compares the two. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
   requireRepeatable(testRun);
+  if (testRun.record.format < repeatableLabelMin) throw needsItsRelease(testRun.path, testRun.record);
   const { fingerprint } = testRun.record;
   const interruption = shell.noteInterruption();
   const watcher = {
     onRun: () => undefined,
     onProgress: () => undefined,
     isInterrupted: () => interruption.isRequested,
+    onRealTime: (reason: string) => {
+      throw lacksVirtualTime(reason);
+    },
   };
   const restorer = restorerOf(shell, testRun);
   const { record, script, experiment } = restorer.require({
@@ -71,9 +79,8 @@ export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promi
   });
   const plan = planOfStored(shell, { ...testRun, record }, script, experiment);
   const secrets = secretsOfTest(shell, plan, record);
-  const settings = { ...plan.settings, baseline: script.baseline ?? [], storedFormat: testRun.record.format };
-  const { result: repeated } = await withoutSecrets(shell, secrets, () => executeTest({ ...plan, settings }, watcher));
-  const result = predates(8, settings) && repeated.failure !== null ? withStoredErrors(repeated, testRun) : repeated;
+  const settings = { ...plan.settings, baseline: script.baseline ?? [] };
+  const { result } = await withoutSecrets(shell, secrets, () => executeTest({ ...plan, settings }, watcher));
   const differences = result.interrupted ? [] : compare(testRun, result, secrets);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
   const used = variablesIn(testRun.events);
@@ -106,6 +113,7 @@ export async function repeatNode(
   const folder = resolve(shell.folder, record.programFolder ?? "");
   const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];
   if (!ids.includes(node)) throw new UserError(`There is no node "${node}" in this run. It had ${ids.join(", ")}.`);
+  if (record.format < repeatableLabelMin) throw needsItsRelease(testRun.path, record, nodeOptions(node, program));
   const restorer = restorerOf(shell, testRun);
   const { bin, words } =
     program.length > 0 ? { words: program } : restorer.require({ bin: options.bin, words: record.words });
@@ -129,17 +137,27 @@ export async function repeatNode(
         events.filter((each) => each.kind !== "message" || [each.by, each.message.dest].includes(node)),
       ),
       keepsTurns: record.fingerprint !== null,
-      storedFormat: record.format,
     };
     const onErrorLine = (_node: string, line: string) => shell.err.write(`${secrets.hide(line, "foreign")}\n`);
     const tools = { cleanup, guards, log: new LogFile(join(logFolder, "node.log")), onErrorLine };
     const withData = new DataDirectories(cleanup).commandFor(node, command);
     const { same, difference } = await withoutSecrets(shell, secrets, () => replayNode(recorded, withData, tools));
     return { same, difference: secrets.hideIn(difference) };
+  } catch (error) {
+    throw error instanceof OutsideWorld ? lacksVirtualTime(error.message) : error;
   } finally {
     guards.close();
     await cleanup.release();
   }
+}
+
+function lacksVirtualTime(reason: string): UserError {
+  return new UserError(`This run was in virtual time, and cannot be repeated, because ${printable(reason)}.`);
+}
+
+/** The options of `adrift replay` that lead to `repeatNode`. */
+export function nodeOptions(node: string, program: readonly string[]): readonly string[] {
+  return ["--node", node, ...(program.length > 0 ? ["--", ...program] : [])];
 }
 
 /** @throws {UserError} for a run in real time, and for one that was stopped early. */
@@ -153,19 +171,6 @@ function requireRepeatable({ record, path }: StoredTestRun): void {
     `${why} \`--node n0\` repeats one node alone, with the messages that it received. The same command runs everything again, ` +
       `with the same requests and faults:\n  ${printable(asCalled(record.commandLine))}`,
   );
-}
-
-/**
- * Before format 8, a node's failure was stored with its stack trace, which names lines of that release. So only the node
- * and the time of a failure can be compared.
- */
-function withStoredErrors(result: RecordedRun, testRun: StoredTestRun): RecordedRun {
-  const storedEvents = parseLines<NodeEvent>(testRun, "events");
-  const events = result.events.map((event, at) => {
-    const stored = storedEvents[at];
-    return event.kind === "fails" && stored?.kind === "fails" ? { ...event, error: stored.error } : event;
-  });
-  return { ...result, events, fingerprint: fingerprintOf(events) };
 }
 
 function compare({ events }: StoredTestRun, result: RecordedRun, secrets: Secrets): readonly Difference[] {

@@ -19,8 +19,6 @@ export type RecordedNode = {
   readonly events: readonly NodeEvent[];
   /** Whether the run was in virtual time. */
   readonly keepsTurns: boolean;
-  /** The label of the run. */
-  readonly storedFormat: number;
 };
 
 /** The result: how many messages were the same, and the first one that was not. `now` is `null` if the node sent no more. */
@@ -52,7 +50,7 @@ export async function replayNode(
   let failure: Error | null = null;
   const host = new ProcessHost(
     { id: node, ids, saved: null, seed: `${seed}/${node}/1`, atMs: 0 },
-    guards.commandFor(keepsTurns ? inVirtualTime(command, recorded) : inRealTime(command)),
+    guards.commandFor(keepsTurns ? inVirtualTime(command, {}) : inRealTime(command)),
     keepsTurns,
     { ...tools, nextMessageId: messageIds(node, ids), isPatient: true },
     {

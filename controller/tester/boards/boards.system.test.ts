@@ -1,7 +1,7 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { cpSync, readdirSync, readFileSync, renameSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
 import { useTemporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacks } from "../../../test/parts.fixture.ts";
@@ -173,6 +173,16 @@ describe.skipIf(lacks(...netnsRackParts, "script", "python3", "pgrep"))("a learn
     it("given an interpreter that the boards lack, then the run does not start", async () => {
       const { status, err } = await rack.adrift("test", ...onRack, "--", "python2000", "raft.py");
       expect([status, err]).toEqual([64, expect.stringContaining('pi-1 has no command "python2000"')]);
+    });
+
+    it("given a board with an older Node, then the run does not start, and the error advises an update", async () => {
+      const node = join(rack.rootOf("pi-2"), "opt/adrift/bin/node");
+      renameSync(node, `${node}.kept`);
+      onTestFinished(() => renameSync(`${node}.kept`, node));
+      writeFileSync(node, "#!/bin/sh\necho v20.19.0\n", { mode: 0o755 });
+      const { out, err } = await rack.adrift("test", ...onRack, "--", "python3", "raft.py");
+      expect(out + err).toMatch(/pi-2.* has Node v20\.19\.0.*adrift deploy/s);
+      expect(out).not.toContain("INVALID");
     });
 
     it("given a controller that is killed, then nothing of the program is left, and the boards have their data", async () => {

@@ -95,6 +95,6 @@ export class FaultLog {
   }
 
   remark(node: string, text: string): void {
-    this.#remarks.set(text, (this.#remarks.get(text) ?? new Set()).add(node));
+    this.#remarks.getOrInsert(text, new Set()).add(node);
   }
 }

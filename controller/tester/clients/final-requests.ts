@@ -4,7 +4,7 @@ import { keyOf } from "../../../device/node/exact-json.ts";
 import { type Body, errorCodes } from "../../../device/node/message.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { settleUs } from "../plan/workloads/workload.ts";
 import type { FinalParts, Recovery } from "./ending.ts";
 import { sideBySide } from "./side-by-side.ts";
@@ -56,16 +56,15 @@ export class FinalRequests {
   begin(hasServed: boolean): void {
     const { network, scheduled } = this.#settings;
     const { requests } = this.#parts;
-    const waits = hasServed && !predates(6, this.#settings);
     const [first, reads] = [requests.final(null), requests.readBack?.() ?? []];
-    if (first !== null && waits && network !== undefined) {
+    if (first !== null && hasServed && network !== undefined) {
       this.#run(roundOf([first], "all"), (probed) => {
         if (probed.lacking.length > 0) this.#end("every node", { ...probed, calls: [] });
         else this.#readEveryNode(this.#parts.world.nowUs, "all");
       });
     } else if (first !== null) this.#readEveryNode(this.#fromUs, "none");
-    else if (waits && reads.length > 0) this.#read(roundOf(reads, "one"), (read) => this.#end("every key", read));
-    else if (waits && scheduled.length + drawnKinds(this.#settings).length > 0) {
+    else if (hasServed && reads.length > 0) this.#read(roundOf(reads, "one"), (read) => this.#end("every key", read));
+    else if (hasServed && scheduled.length + drawnKinds(this.#settings).length > 0) {
       this.#run(roundOf([requests.next(0)], "one"), (probed) => this.#end("probe", { ...probed, calls: [] }));
     } else this.#onEnd([]);
   }

@@ -35,8 +35,6 @@ export type RunSettings = {
   readonly offeredFaults?: readonly NodeFaultKind[];
   /** Whether drawn faults always leave a majority running and connected. */
   readonly sparesMajority?: boolean;
-  /** For a replay: the label of the stored run. Earlier formats had other faults and fewer final requests. */
-  readonly storedFormat?: number | undefined;
   /** In real time, what the command's earlier runs have tried. The run adds its own faults. */
   readonly tried?: Tried | undefined;
   /** In real time, the kinds of faults that have reached the program in those runs. */
@@ -84,11 +82,6 @@ export type Swarm = {
 /** The settings that the runs of a test share. */
 export type TestSettings = Omit<RunSettings, "seed">;
 
-/** Whether this is the replay of a run that was stored before this format. */
-export function predates(format: number, { storedFormat = format }: Pick<RunSettings, "storedFormat">): boolean {
-  return storedFormat < format;
-}
-
 /** The nodes that get requests. @throws {UserError} if a model file chooses others than the bench has */
 export function clientNodesOf({ bench, workload }: Pick<RunSettings, "bench" | "workload">): readonly string[] {
   const nodes = bench.boards.map(({ name }) => name);
@@ -104,8 +97,8 @@ export function patienceUsOf({ workload, latency }: Pick<RunSettings, "workload"
 }
 
 /** Whether delays and noise depend only on their moment, as shrinking needs. */
-export function hasStableDelays(settings: Pick<RunSettings, "workload" | "storedFormat">): boolean {
-  return settings.workload.isUserDefined === true && !predates(10, settings);
+export function hasStableDelays(settings: Pick<RunSettings, "workload">): boolean {
+  return settings.workload.isUserDefined === true;
 }
 
 /** The travel time of messages between nodes, in addition to that of a fast network. */

@@ -2,7 +2,7 @@
 
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { addressVariables, type NodeAddress, simulatedVariables } from "./addresses.ts";
 import { serviceVariables } from "./service-hosts.ts";
 
@@ -44,17 +44,12 @@ export type ProgramCommand = {
 export const preload = fileURLToPath(new URL("../../../device/program/virtual-time/preload.cjs", import.meta.url));
 
 /** The command with an environment in which Node.js programs keep virtual time. */
-export function inVirtualTime(
-  command: ProgramCommand,
-  run: Pick<RunSettings, "storedFormat" | "backing">,
-): ProgramCommand {
-  // Before format 8, an exported function never had a process, so it has no former time.
-  const former = predates(8, run) && command.ownsOutput !== true && { ADRIFT_FORMER_TIME: "1" };
+export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "backing">): ProgramCommand {
   const services = serviceVariables(run.backing?.builtIn ?? []);
   return {
     ...command,
     args: withLargeYoungGeneration(command),
-    environment: { ...withoutCertificates(command), ...former, ...services, NODE_OPTIONS: optionsWithPreload(command) },
+    environment: { ...command.environment, ...services, NODE_OPTIONS: optionsWithPreload(command) },
   };
 }
 
@@ -65,25 +60,10 @@ export function inRealTime(command: ProgramCommand): ProgramCommand {
 }
 
 /**
- * Node 20 parses the extra certificates at each start, although virtual time has no TLS. A launcher such as npx may need them.
- * The preload restores the variable.
- */
-function withoutCertificates(command: ProgramCommand): NodeJS.ProcessEnv {
-  const { environment, ownsOutput } = command;
-  const { NODE_EXTRA_CA_CERTS: certificates, ...others } = environment;
-  const isStartedDirectly = ownsOutput === true || startsServerWithNode(command);
-  return isStartedDirectly && certificates !== undefined ? { ...others, ADRIFT_CA_CERTS: certificates } : environment;
-}
-
-/**
  * Spares a server the garbage collections while it loads its modules, which free little. `NODE_OPTIONS` does not allow this flag.
  */
-function withLargeYoungGeneration(command: ProgramCommand): readonly string[] {
-  return startsServerWithNode(command) ? ["--min-semi-space-size=32", ...command.args] : command.args;
-}
-
-function startsServerWithNode({ file, isServer }: ProgramCommand): boolean {
-  return isServer === true && basename(file, ".exe") === "node";
+function withLargeYoungGeneration({ file, args, isServer }: ProgramCommand): readonly string[] {
+  return isServer === true && basename(file, ".exe") === "node" ? ["--min-semi-space-size=32", ...args] : args;
 }
 
 /** Whether the preload comes before anything else that the command runs. `--run` starts a shell without it. */

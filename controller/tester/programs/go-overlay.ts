@@ -1,7 +1,6 @@
 /** Links the scheduler into a Go program, so that its goroutines can be delayed. The user's files stay as they are. */
 
 import { spawnSync } from "node:child_process";
-import { createHash } from "node:crypto";
 import { readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { fileURLToPath } from "node:url";
@@ -12,8 +11,6 @@ const programFolder = fileURLToPath(new URL("../../../device/program", import.me
 const schedulerFolder = join(programFolder, "go/scheduler");
 /** The library recognizes the scheduler's functions in a stack by this name. */
 const schedulerName = "adrift_scheduler";
-/** The SHA-256 of each released `adrift-rpc.go` that lacks the scheduler. Today's takes the place of an unchanged copy. */
-const formerLibraries = ["df5144c00b4ddf80eb9a4af5d4bc8dbb20c27bf6bbb5f1881f2e95083900d671"];
 
 /** What to build, and where to put new files. */
 export type OverlayJob = {
@@ -48,7 +45,6 @@ export function overlayArguments(job: OverlayJob): readonly string[] | null {
   const scheduler = `${module.path}/${schedulerName}`;
   for (const name of readdirSync(schedulerFolder))
     replaced[join(module.folder, schedulerName, `adrift-${name}`)] = join(schedulerFolder, name);
-  if (library.isFormer) replaced[library.path] = join(programFolder, "libraries/adrift-rpc.go");
   const link = join(library.owner.folder, "adrift-scheduler.go");
   const linking = `import s "${scheduler}"\n\nfunc init() { adriftScheduler = s.Scheduler{} }\n`;
   writeFileSync(newCopy(link), `package ${library.owner.name}\n\n${linking}`);
@@ -75,15 +71,11 @@ function ownPackages({ go, inputs, flags, variables }: OverlayJob): readonly GoP
   });
 }
 
-function findLibrary(
-  packages: readonly GoPackage[],
-): { readonly owner: GoPackage; readonly path: string; readonly isFormer: boolean } | null {
+function findLibrary(packages: readonly GoPackage[]): { readonly owner: GoPackage; readonly path: string } | null {
   // `go list` prints a package after those that it imports.
   for (const owner of packages.toReversed()) {
     for (const path of owner.files) {
-      const source = readFileSync(path, "utf8").replaceAll("\r\n", "\n");
-      const isFormer = formerLibraries.includes(createHash("sha256").update(source).digest("hex"));
-      if (isFormer || source.includes("\nvar adriftScheduler ")) return { owner, path, isFormer };
+      if (readFileSync(path, "utf8").includes("\nvar adriftScheduler ")) return { owner, path };
     }
   }
   return null;

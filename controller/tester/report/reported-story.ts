@@ -109,8 +109,6 @@ class Narrator {
 
   #votersFor(candidate: string, term: number): Set<string> {
     const key = `${term} ${candidate}`;
-    const voters = this.#voters.get(key) ?? new Set();
-    this.#voters.set(key, voters);
-    return voters;
+    return this.#voters.getOrInsert(key, new Set());
   }
 }

@@ -23,7 +23,7 @@ const forSecondStart: Allowance = { computing: 5, working: 5, waiting: 5 };
 /** How long the probe follows a start that takes virtual time. */
 const startMsMax = 2_000;
 
-type ProbeSettings = Pick<RunSettings, "bench" | "storedFormat">;
+type ProbeSettings = Pick<RunSettings, "bench" | "backing">;
 
 /** The failure of a start; `isRefusal` if the offer of turns may be its cause. */
 type Failed = { readonly failure: NodeFailure; readonly isRefusal: boolean };

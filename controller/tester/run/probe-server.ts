@@ -22,7 +22,7 @@ const pollEveryMs = 50;
  */
 export async function findWhetherServerKeepsTurns(
   command: ProgramCommand,
-  settings: Pick<RunSettings, "bench" | "workload" | "storedFormat" | "backing">,
+  settings: Pick<RunSettings, "bench" | "workload" | "backing">,
   { cleanup, logFolder, guards }: ProbeTools,
 ): Promise<boolean> {
   const addresses = await localAddresses(settings.bench.boards.map(({ name }) => name));

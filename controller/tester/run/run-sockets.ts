@@ -8,7 +8,7 @@ import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { listed } from "../../base/words.ts";
 import { overdueUsOf } from "../clients/http/open-response.ts";
 import { SimulatedClients } from "../clients/http/simulated-clients.ts";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { serverPort } from "../programs/addresses.ts";
 import { NodeFailure, Runaway, UnknownPorts } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
@@ -71,7 +71,7 @@ export class RunSockets {
       onListen: (node, listening) => this.#noteListener(node, listening),
       onUnreachable: (node, listening) => this.#refuseLoopback(node, listening),
     });
-    const patience = predates(10, settings) ? null : { queue: parts.world.queue, overdueUs: overdueUsOf(settings) };
+    const patience = { queue: parts.world.queue, overdueUs: overdueUsOf(settings) };
     this.#clients = new SimulatedClients(this.#network, (answer) => parts.world.carry(answer), patience);
   }
 

@@ -14,7 +14,7 @@ import { awaitReadiness, findUnready, type ReadinessParts } from "../clients/rea
 import { findHub } from "../plan/faults/hub.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
-import { clientNodesOf, hasStableDelays, predates, type RunSettings } from "../plan/settings.ts";
+import { clientNodesOf, hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import type { Lag } from "../programs/host-listener.ts";
@@ -23,7 +23,6 @@ import { DiskFaults } from "../world/disk/disk-faults.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import { DrawnStops, RecordedStops, type StopChoice, type StopKind } from "../world/disk/stop-choice.ts";
 import { Executor } from "../world/faults/executor.ts";
-import { FormerFaults } from "../world/faults/former-faults.ts";
 import { SimulatedFaults } from "../world/faults/simulated-faults.ts";
 import { StartUps } from "../world/faults/start-ups.ts";
 import { Flood, FloodWatch } from "../world/flood.ts";
@@ -63,8 +62,6 @@ export class Run {
   readonly #clients: Clients;
   readonly #faults: SimulatedFaults;
   readonly #startUps = new StartUps();
-  /** `null` unless this is the replay of an earlier release's run. */
-  readonly #former: FormerFaults | null;
   /** The node that has last reported that it leads. */
   #leader: string | null = null;
   /** `null` unless this run belongs to a stage. */
@@ -116,7 +113,7 @@ export class Run {
     const { world } = this;
     const liars = new Liars();
     const shared = random.fork("trial");
-    const noise = () => this.#former?.noise ?? scheduledNoise(executor.noise);
+    const noise = () => scheduledNoise(executor.noise);
     const carry = (flight: Flight) => (this.#director === null ? world.travel(flight) : this.#director.carry(flight));
     const onDuplicate = () => this.#flood.noteDuplicate(world.nowUs);
     this.#traffic = new Traffic(settings, world, {
@@ -146,9 +143,7 @@ export class Run {
     const giveUpCalls = (node: string) =>
       this.#clients.giveUpWhere((call) => call.node === node && !this.#traffic.isHolding(call.client));
     const choice = this.#stopChoice(random.fork("stops"));
-    // Before format 9, no fault touched a node's files.
-    const disks = { directories: predates(9, settings) ? null : directories, choice, seed };
-    this.disks = new DiskFaults({ world, traffic: this.#traffic, ...disks, giveUpCalls, onStop });
+    this.disks = new DiskFaults({ world, traffic: this.#traffic, directories, choice, seed, giveUpCalls, onStop });
     const executor: Executor = new Executor(world, this.#traffic, liars, this.disks, links);
     executor.observe(() => this.#services?.followFaults());
     this.executor = executor;
@@ -158,7 +153,6 @@ export class Run {
     this.load = new Load(settings, { world, clients: this.#clients, requests, liars, random: shared, records });
     this.#attachServices(random.fork("services"));
     this.#faults = new SimulatedFaults(settings, world, random.fork("faults"), executor);
-    this.#former = predates(6, settings) ? new FormerFaults(settings, world, shared, executor) : null;
     const parts = { world, traffic: this.#traffic, clients: this.#clients, load: this.load, random: shared };
     this.#director = settings.createDirector?.(settings, parts) ?? null;
     world.queue.at(startUsMax, () => {
@@ -213,7 +207,7 @@ export class Run {
     const client = this.#preparerFor(node);
     this.#clients.ask({ client, node, body: setup, timeoutUs: startUsMax }, false, ({ outcome, answer }) => {
       // A node that was killed just after its answer needs the request again.
-      if (outcome === "ok" && !this.world.isAlive(node) && !predates(8, this.#settings)) return;
+      if (outcome === "ok" && !this.world.isAlive(node)) return;
       if (outcome === "ok") this.#isPrepared(node);
       // Otherwise it was killed meanwhile, or it does not know this request.
       else if (answer !== null) throw new NodeFailure(`${node} answered ${stringifyExact(answer)} to "${setup.type}".`);
@@ -355,11 +349,7 @@ export class Run {
       writeApart: this.load.writeApart,
     }));
     this.load.schedule(endUs);
-    this.#former?.schedule(endUs);
-    queue.at(endUs, () => {
-      this.#former?.end();
-      this.load.finish();
-    });
+    queue.at(endUs, () => this.load.finish());
   }
 
   #sendRequest(request: Message): void {

@@ -55,7 +55,7 @@ export function withDelayCaveat(run: StageRun): StageRun {
   if (result.hasThreads !== true || result.delays !== undefined || judged.verdict !== "valid") return run;
   const caveat =
     "No thread was delayed between two of its steps, so a bug that needs this goes unnoticed. Adrift delays goroutines if you give it the .go file, " +
-    "your adrift-rpc.go is unchanged or of this release, and the program compiles with other types for its locks.";
+    "and the program compiles with other types for its locks. If your adrift-rpc.go is older than 0.7.0, copy it again.";
   return { ...run, result: { ...result, remarks: [...(result.remarks ?? []), caveat] } };
 }
 

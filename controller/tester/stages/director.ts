@@ -5,7 +5,7 @@ import type { Flight, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { grouped, listed } from "../../base/words.ts";
 import { slackOf } from "../../check/raft/boots.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { isLaterStage } from "../plan/stage-names.ts";
 import {
   type LaterVerb,
@@ -92,8 +92,6 @@ export class StageDirector implements Director {
       ...parts,
       sessions: this.#sessions,
       story,
-      // 0 finds nodes that take a falsy value for a missing one.
-      firstValue: predates(7, settings) ? 1 : 0,
       slackUs: this.#slackUs,
       arePatient: stageCase.stage === "hostile" || isLaterStage(stageCase.stage),
       wake,

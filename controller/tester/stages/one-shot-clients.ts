@@ -17,8 +17,6 @@ export type OneShotParts = {
   readonly random: Random;
   readonly sessions: Pick<Sessions, "askInVain">;
   readonly story: StageStory;
-  /** The value of the first write. */
-  readonly firstValue: number;
   /** How late a report may be. */
   readonly slackUs: number;
   /** Whether the schedule's clients wait until the run ends, and so get the late answers of a deposed leader. */
@@ -40,8 +38,8 @@ export class OneShotClients {
   losesAnswers = false;
   readonly #scene: StageContext;
   readonly #parts: OneShotParts;
-  /** The last new value that a client has tried to store. */
-  #value: number;
+  /** The last new value that a client has tried to store. The first is 0, which finds nodes that take it for a missing one. */
+  #value = -1;
   /** The last value of key 2 that was acknowledged in time; `null` before the first. */
   #swapped: number | null = null;
   /** The new value of the last `cas` on key 1, unless it was rewritten. */
@@ -50,7 +48,6 @@ export class OneShotClients {
   constructor(scene: StageContext, parts: OneShotParts) {
     this.#scene = scene;
     this.#parts = parts;
-    this.#value = parts.firstValue - 1;
   }
 
   /** Sends each node one request, and waits for the answers. */

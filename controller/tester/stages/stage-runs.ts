@@ -2,7 +2,6 @@
 
 import type { Program } from "../../../device/node/index.ts";
 import type { MessageLog, Witness } from "../../../sim/nodes/nodes.ts";
-import type { RunSettings } from "../plan/settings.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { StageCase } from "../plan/stage-schedule.ts";
 import { withGuard } from "../programs/modules/guard.ts";
@@ -20,7 +19,7 @@ import { casesForThreads } from "./schedules/threads.ts";
 import { type Search, type SearchResult, type Shrinking, type StageRun, search } from "./search.ts";
 
 /** A stage, and what the user has fixed of its cases. */
-export type StagePlan = Pick<RunSettings, "storedFormat"> & {
+export type StagePlan = {
   readonly name: StageName;
   /** Whether the later stages follow, up to the first that fails. */
   readonly isFirstOfAll?: boolean;
@@ -61,7 +60,6 @@ export async function runStage(
     restoreLogs(folder, []);
     const settings = {
       ...stageSettings(stageCase, isRealTime, plan.nodes),
-      storedFormat: plan.storedFormat,
       onMessage,
       ...(plan.createWitness && { witness: plan.createWitness(isRealTime, repeated) }),
     };

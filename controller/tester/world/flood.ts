@@ -4,7 +4,7 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
 import { grouped } from "../../base/words.ts";
-import { predates, type RunSettings } from "../plan/settings.ts";
+import type { RunSettings } from "../plan/settings.ts";
 import { Runaway } from "../programs/failures.ts";
 import { excerpt } from "../programs/process/line-break.ts";
 
@@ -42,11 +42,9 @@ export class FloodWatch {
   readonly #hops = new WeakMap<Message, number>();
   /** By node: that length for the message of its latest turn. Empty in real time, where causes are unknown. */
   readonly #receivedHops = new Map<string, number>();
-  readonly #ignoresDuplicates: boolean;
 
   constructor(settings: RunSettings) {
     const { bench, requestsPerSecond } = settings;
-    this.#ignoresDuplicates = predates(8, settings);
     const { length } = bench.boards;
     const forRequests = (windowUs: number) =>
       burst.perRequest * requestsPerSecond * (windowUs / secondUs) * length ** 2;
@@ -91,7 +89,7 @@ export class FloodWatch {
 
   /** Noise has duplicated a message between nodes. */
   noteDuplicate(nowUs: number): void {
-    if (!this.#ignoresDuplicates) this.#limits.nodes.amplifiedUntilUs = nowUs + amplifiedUs;
+    this.#limits.nodes.amplifiedUntilUs = nowUs + amplifiedUs;
   }
 
   /** @throws {Flood} if this message is one too many */

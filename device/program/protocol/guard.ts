@@ -39,4 +39,6 @@ export type GuardNote =
   | { readonly refused: string; readonly unlessServed?: LocalPlace | undefined }
   | { readonly served: LocalPlace }
   /** A node was stopped before it could change this file of the user. */
-  | { readonly changed: string };
+  | { readonly changed: string }
+  /** A process has ended at its start, because the preload cannot guard this version of Node. */
+  | { readonly unfitNode: string };

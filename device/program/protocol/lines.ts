@@ -11,7 +11,7 @@ type Notice =
   | { readonly type: "turns"; readonly obstacle?: string; readonly usesNetwork?: true }
   /** The program can stay in virtual time, but only under the kernel's guard. */
   | { readonly type: "turns"; readonly obstacle: string; readonly needsGuard: true }
-  /** In a probe: the program's version of Node is the obstacle. */
+  /** The program's version of Node is the obstacle. */
   | { readonly type: "turns"; readonly obstacle: string; readonly isOfRuntime: true }
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
   | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true | undefined; readonly save?: unknown }

@@ -123,7 +123,7 @@ function isOpenAs(descriptor, file) {
 }
 
 /**
- * Newer versions of Node combine several system calls in one job. `reporter` gets the arguments of its constructor.
+ * Later versions of Node 26 combine several system calls in one job. `reporter` gets the arguments of its constructor.
  *
  * @type {(binding: FsBinding, name: `${string}Job`, reporter: (args: unknown[]) => void) => void}
  */

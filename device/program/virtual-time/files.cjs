@@ -63,7 +63,7 @@ function delaySystemCall(binding, name) {
   });
 }
 
-/** @type {(Job: Class<Job>) => void} Newer versions of Node combine several system calls in one job. */
+/** @type {(Job: Class<Job>) => void} Later versions of Node 26 combine several system calls in one job. */
 function delayJobs({ prototype }) {
   intercept(prototype, "run", (run, args, job) => scheduleRequest(job, "ondone", () => run(...args)));
 }

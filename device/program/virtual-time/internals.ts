@@ -23,10 +23,8 @@ export type WasmGlobal = { WebAssembly?: { compile(bytes: unknown): unknown; Mod
 
 /** `node:module`. */
 export type ModuleLoader = {
-  /** Since Node 22.8. */
-  enableCompileCache?(folder: string): unknown;
-  /** Since Node 22.10. */
-  flushCompileCache?(): void;
+  enableCompileCache(folder: string): unknown;
+  flushCompileCache(): void;
   /** Finds the file for a call of `require`. */
   _resolveFilename(
     name: string,
@@ -46,7 +44,7 @@ export type Bindings = {
   udp_wrap: { UDP: Class<UdpHandle>; constants: Record<"UV_UDP_IPV6ONLY", number> };
   stream_wrap: Record<"kReadBytesOrError" | "kArrayBufferOffset" | "kBytesWritten" | "kLastWriteWasAsync", number> & {
     streamBaseState: Int32Array;
-    /** Only in newer versions. */
+    /** Missing in early versions of Node 26. */
     kLastWriteErr?: number;
   };
   cares_wrap: {
@@ -82,7 +80,7 @@ type Stat<File> = (file: File, isBigint: boolean, request: undefined, mayThrow: 
 /** The fields of `stat`. Most calls share one array. */
 export type StatValues = Float64Array | BigInt64Array;
 
-/** The native functions that change files, with their results on success. Older versions lack some. */
+/** The native functions that change files, with their results on success. Early versions of Node 26 lack some. */
 export type FileFunctions = {
   open(path: NativePath, flags: number, mode: number): number;
   openFileHandle(path: NativePath, flags: number): { fd: number };
@@ -162,10 +160,10 @@ export type TimedSocket = {
   [slot: symbol]: (NodeJS.Timeout & { _onTimeout?: unknown; _idleTimeout?: number }) | null;
 };
 
-/** A native connection. Of each pair of flags, `node:sqlite` has the first, in newer versions, and better-sqlite3 the second. */
+/** A native connection. Of each pair of flags, `node:sqlite` has the first, and better-sqlite3 the second. */
 export type SqliteConnection = Partial<Record<"isTransaction" | "inTransaction" | "isOpen", boolean>> & {
   readonly open?: boolean | Method;
-  readonly function?: Method;
+  readonly function: Method;
   prepare(sql: string, ...rest: unknown[]): SqliteStatement;
 };
 

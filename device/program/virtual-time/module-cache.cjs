@@ -20,7 +20,7 @@ let missingList = null;
 function useModuleCache() {
   if (layout === null) return;
   // Node ignores this call if the user has chosen a cache, or disabled it.
-  loader.enableCompileCache?.(layout.moduleCache);
+  loader.enableCompileCache(layout.moduleCache);
   const list = join(layout.moduleCache, `paths-${process.version}.json`);
   try {
     foundFiles = new Map(JSON.parse(readFileSync(list, "utf8")));
@@ -45,7 +45,7 @@ function useModuleCache() {
 /** Call it when the program has loaded modules. Node would write its own cache at the exit, but the bench kills the process. */
 function storeModuleCache() {
   if (layout === null) return;
-  loader.flushCompileCache?.();
+  loader.flushCompileCache();
   if (missingList === null) return;
   try {
     mkdirSync(layout.moduleCache, { recursive: true });

@@ -18,17 +18,9 @@ const warmUpSteps = 200;
 const wasm = "--wasm-tiering-budget=2000000000";
 const fiveTimesLater = `--invocation-count-for-maglev=2000 --invocation-count-for-turbofan=15000 ${wasm}`;
 
-/** @type {Record<number, string>} By major version of Node. V8 prints an error for a flag that it lacks. */
-const flagsByMajor = {
-  20: `--interrupt-budget=500000 ${wasm}`,
-  22: fiveTimesLater,
-  24: fiveTimesLater,
-  26: fiveTimesLater,
-};
-
-/** `undefined` once they are set, and for a program that keeps V8's own. */
+/** `undefined` once they are set, and for a program that keeps V8's own. A later V8 would print an error for a flag that it lacks. */
 let unsetFlags =
-  process.env["ADRIFT_NETWORK"] === "server" ? flagsByMajor[Number.parseInt(process.versions.node, 10)] : undefined;
+  process.env["ADRIFT_NETWORK"] === "server" && process.versions.node.startsWith("26.") ? fiveTimesLater : undefined;
 
 /** @param {number} steps How many the program has taken. Call it before each. */
 function delayOptimizer(steps) {

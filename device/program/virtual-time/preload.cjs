@@ -4,32 +4,41 @@
  * node, with `--require`. The folder may import only Node's own modules, because confined programs get a copy of it.
  */
 
+/** @import { GuardNote } from "../protocol/guard.ts" */
 /** @import { DenoGlobal } from "./internals.ts" */
-const { fstatSync, readFileSync, realpathSync } = require("node:fs");
+const { appendFileSync, fstatSync, readFileSync, realpathSync } = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
 const { isMainThread } = require("node:worker_threads");
 
 const [, entry = ""] = process.argv;
+/** A version manager may give the program an older Node than Adrift's. So this file and the guards use no newer features than 20 has. */
+const major = Number.parseInt(process.versions.node, 10);
 /** Deno loads this file too, but may deny access to the environment. */
 const isDenied =
   "Deno" in globalThis &&
   /** @type {typeof globalThis & DenoGlobal} */ (globalThis).Deno.permissions.querySync({ name: "env" }).state !==
     "granted";
-const isFormerRun = !isDenied && "ADRIFT_FORMER_TIME" in process.env;
 
 /** Programs that only start the real one. A server's command may also be that of a package, so these are listed. */
 const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dotenv-cli|env-cmd|npm-run-all2?)[\\/]/;
 
-// See `withoutCertificates`.
-if (!isDenied && "ADRIFT_CA_CERTS" in process.env) process.env["NODE_EXTRA_CA_CERTS"] = process.env["ADRIFT_CA_CERTS"];
+if (!isDenied && major < 20) refuseNode();
 
 // Worker threads need real time, since loaders such as tsx run in one.
 if (!isDenied && "ADRIFT_REAL_TIME" in process.env) guardOnly();
 else if (isMainThread && !isDenied && !isTool()) {
-  if (isFormerRun) require("./former.cjs");
-  else if (readsFromBench()) install();
+  if (readsFromBench()) install();
   else guardOnly();
-} else if (!isDenied && !isFormerRun) guardOnly(false);
+} else if (!isDenied) guardOnly(false);
+
+/** Ends the test without a verdict. The guards would crash in this Node, which would pass for an error of the program. */
+function refuseNode() {
+  /** @type {GuardNote} */
+  const note = { unfitNode: process.versions.node };
+  const { journal } = JSON.parse(process.env["ADRIFT_GUARD"] ?? "{}");
+  if (journal !== undefined) appendFileSync(journal, `${JSON.stringify(note)}\n`);
+  process.exit(1);
+}
 
 /** Keeps the process from the user's servers and files, and changes nothing else. */
 function guardOnly(isProgram = !isLauncher() && !entry.endsWith("http-adapter.cjs")) {
@@ -41,7 +50,7 @@ function guardOnly(isProgram = !isLauncher() && !entry.endsWith("http-adapter.cj
 /** Whether this process is a launcher such as npx, which needs real time. */
 function isTool() {
   if (process.env["ADRIFT_NETWORK"] !== "server") {
-    return /[\\/]node_modules[\\/]/.test(entry) && (isFormerRun || !usesServe());
+    return /[\\/]node_modules[\\/]/.test(entry) && !usesServe();
   }
   return isLauncher();
 }
@@ -77,13 +86,20 @@ function readsFromBench() {
   return process.env["ADRIFT_INPUT"] === input;
 }
 
+/** @returns {string | null} Why this runtime needs real time, as part of a sentence. */
+function findObstacle() {
+  if ("Deno" in globalThis) return "the program runs in Deno, and virtual time needs Node.js";
+  if (major < 26) return `the program runs in Node.js ${process.versions.node}, and virtual time needs Node.js 26`;
+  return "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle(__filename) : null;
+}
+
 function install() {
-  require("./module-cache.cjs").useModuleCache();
-  const obstacle = "ADRIFT_PROBE" in process.env ? require("./untested/index.cjs").findObstacle(__filename) : null;
+  const obstacle = findObstacle();
   if (obstacle !== null) {
     require("./bench.cjs").send({ type: "turns", obstacle, isOfRuntime: true });
     return guardOnly(false);
   }
+  require("./module-cache.cjs").useModuleCache();
   // Timers come first, because `node:net` keeps those that it finds when it is loaded.
   require("./timers.cjs").replaceTimers();
   require("./turns.cjs").keepTurns();

@@ -1,4 +1,4 @@
-import { execFileSync, spawn } from "node:child_process";
+import { spawn } from "node:child_process";
 import { mkdirSync, readdirSync, realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
@@ -86,13 +86,10 @@ test("after a restart, the uptimes begin anew, and the machine's clocks go on", 
   expect(await resultOf(source, 1, 7_000)).toEqual([250, 0.25, 250, 7_250, 250]);
 });
 
-/** The programs may run on an older Node than this test. */
-const inProgram = (code: string) => execFileSync(process.execPath, ["--print", code], { encoding: "utf8" }).trim();
-const hasSqlite = inProgram('process.getBuiltinModule("node:sqlite") !== undefined') === "true";
 const database = `const db = new (await import("node:sqlite")).DatabaseSync(":memory:");
   const row = (sql) => Object.values(db.prepare(sql).get());`;
 
-test.runIf(hasSqlite)("SQLite has the node's clock, also in defaults, triggers and after it was reopened", async () => {
+test("SQLite has the node's clock, also in defaults, triggers and after it was reopened", async () => {
   const source = `${database}
     row("select 1"); db.close(); db.open();
     db.exec(\`create table a (made default current_timestamp, day as (date(made))); create table b (at);
@@ -104,7 +101,7 @@ test.runIf(hasSqlite)("SQLite has the node's clock, also in defaults, triggers a
   expect(await resultOf(source, 1)).toEqual(expected);
 });
 
-test.runIf(hasSqlite)("SQLite computes other dates as in real time, and its randomness follows the seed", async () => {
+test("SQLite computes other dates as in real time, and its randomness follows the seed", async () => {
   const dates = `${database}
     db.exec("create table a (at); create index by_day on a (date(at))");
     return row(\`select date(null), date('x'), datetime(86400, 'unixepoch'), julianday('2000-01-01'), date(2451545.5),
@@ -116,7 +113,7 @@ test.runIf(hasSqlite)("SQLite computes other dates as in real time, and its rand
   expect(await resultOf(draws, 2)).not.toEqual(first);
 });
 
-test.runIf(hasSqlite)("a program that distrusts SQLite's schema asks for real time", async () => {
+test("a program that distrusts SQLite's schema asks for real time", async () => {
   expect(await resultOf(`${database} db.exec("pragma trusted_schema = off");`, 1)).toContain("trusted_schema");
 });
 
@@ -202,7 +199,7 @@ test("a later start cannot notice the cache of modules, and still finds the chan
   const start = () => resultOf(source, 1, 0, { ADRIFT_FILES: JSON.stringify(layout) });
   for (const folder of [installed, data]) install(folder, "part/index.js");
   const first = await start();
-  expect(readdirSync(moduleCache)).toContain(`paths-${inProgram("process.version")}.json`);
+  expect(readdirSync(moduleCache)).toContain(`paths-${process.version}.json`);
   expect(await start()).toEqual(first);
   install(data, "part.js");
   expect(await start()).toMatchObject({ parts: ["part/index.js", "part.js"] });

@@ -71,9 +71,7 @@ function defineFunctions(library) {
       for (const each of functions) library.define(connection, each);
       adapted.add(connection);
     } catch {
-      requestRealTime(
-        "uses a version of SQLite's library that reads the real clock, such as node:sqlite before Node 22.13",
-      );
+      requestRealTime("uses a version of SQLite's library that reads the real clock");
     }
     return call(...args);
   };

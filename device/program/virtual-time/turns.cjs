@@ -39,19 +39,20 @@ let hasBeenBusy = false;
 
 /** Takes over standard input and the end of the event loop. */
 function keepTurns() {
-  const realInput = defined(Object.getOwnPropertyDescriptor(process, "stdin"));
   Object.defineProperty(process, "stdin", { configurable: true, enumerable: true, get: openInput });
   // The end of a turn must not overtake buffered output.
   /** @type {{ _handle?: { setBlocking(isBlocking: boolean): void } }} */ (process.stdout)._handle?.setBlocking(true);
-  // Hooks for `serve`. Programs that were bundled with earlier releases call the second one.
+  // The hook for `serve`.
   Reflect.set(process, Symbol.for("adrift.virtualTime"), {
     wallClockMs: () => readClock() + bench.clockSkewMs(),
     post: bench.post,
   });
-  Reflect.set(process, Symbol.for("adrift.keepOwnTurns"), () => {
-    release();
-    Object.defineProperty(process, "stdin", realInput);
-  });
+  // That `serve` would end each turn a second time.
+  Reflect.set(process, Symbol.for("adrift.keepOwnTurns"), () =>
+    bench.requestRealTime(
+      "has the `serve` of Adrift 0.4.0 or earlier. Update adrift-raft, and build the program again",
+    ),
+  );
   intercept(process, "emit", (emit, /** @type {unknown[]} */ args) => {
     if (args[0] !== "beforeExit") return emit(...args);
     // The program's own listeners must not run, since it is not about to exit.

@@ -30,12 +30,11 @@ type Pool = { readonly idle: Set<Connection>; readonly opening: Set<Connection> 
 export class SimulatedClients {
   readonly #network: SocketNetwork;
   readonly #send: (answer: Message) => void;
-  readonly #patience: Patience | null;
+  readonly #patience: Patience;
   /** By node. */
   readonly #pools = new Map<string, Pool>();
 
-  /** @param patience With `null`, clients wait for the end of every response. */
-  constructor(network: SocketNetwork, send: (answer: Message) => void, patience: Patience | null = null) {
+  constructor(network: SocketNetwork, send: (answer: Message) => void, patience: Patience) {
     this.#patience = patience;
     this.#network = network;
     this.#send = send;
@@ -52,9 +51,9 @@ export class SimulatedClients {
       this.#send({ src: node, dest: client, body });
     };
     const note = (body: Body) => this.#send({ src: node, dest: client, body: { ...body, request: request.msg_id } });
-    const { queue, overdueUs = 0 } = this.#patience ?? {};
-    const overdueAtUs = (queue?.nowUs ?? 0) + overdueUs;
-    const whenOverdue = (action: () => void) => queue?.at(Math.max(overdueAtUs, queue.nowUs), action);
+    const { queue, overdueUs } = this.#patience;
+    const overdueAtUs = queue.nowUs + overdueUs;
+    const whenOverdue = (action: () => void) => queue.at(Math.max(overdueAtUs, queue.nowUs), action);
     connection.begin({ request, response: null, answer, note, whenOverdue });
   }
 

@@ -73,7 +73,7 @@ export function certainMemberOf(shape: Shape, { nodes, sparesMajority }: Cast): 
 }
 
 /** Whether there is a cable between every two nodes. */
-export function isMesh({ boards, switches, cables }: Bench): boolean {
+function isMesh({ boards, switches, cables }: Bench): boolean {
   return switches.length === 0 && cables.length === (boards.length * (boards.length - 1)) / 2;
 }
 

@@ -12,7 +12,7 @@ import { Roles } from "../../../experiment/roles.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { Planner } from "../../../experiment/separation.ts";
 import { type Lack, Targets } from "../../../experiment/targets.ts";
-import { predates, type RunSettings } from "../settings.ts";
+import type { RunSettings } from "../settings.ts";
 import type { IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
@@ -67,7 +67,6 @@ export class ExperimentPlan implements FaultPlan {
 
   #lackOf(occurrence: Occurrence, view: ClusterView): Lack | null {
     const { fault } = occurrence;
-    if (predates(6, this.#settings)) return null;
     if (whyImpossible(fault.kind, this.#settings) !== null) return "effect";
     // Without any report, every node would count as a follower.
     if ("target" in fault && fault.target.kind === "follower" && view.leader === null) return "role";

@@ -161,11 +161,10 @@ test.each([0.5, 1.6, 2.2])("given a start-up of %d s, then a crash falls into an
   expect(Math.max(...stepsUs)).toBeLessThan(0.4 * second);
 });
 
-test("crashes and power cuts loop on a majority and on all nodes, except in the replay of an earlier run", () => {
-  const loopsOf = (storedFormat) => seeds.flatMap((seed) => crashLoopsOf({ seed, startUpUs: 0, storedFormat }));
-  const shapes = loopsOf(undefined).map(({ kind, boards }) => `${kind} ${boards.length}`);
+test("crashes and power cuts loop on a majority and on all nodes", () => {
+  const loops = seeds.flatMap((seed) => crashLoopsOf({ seed, startUpUs: 0 }));
+  const shapes = loops.map(({ kind, boards }) => `${kind} ${boards.length}`);
   expect(new Set(shapes)).toEqual(new Set(["crash 3", "crash 5", "power-cut 3", "power-cut 5"]));
-  expect(loopsOf(7)).toEqual([]);
 });
 
 test("a fault hits a leader that was just elected", () => {

@@ -254,7 +254,7 @@ export class Nemesis implements FaultPlan {
     let endPeriod: EndPeriod | undefined;
     const begin = (view: RunView, atUs: number): FaultChange | null => {
       // Waits may have pushed it to the end, where it would count as tried without any effect.
-      if (atUs >= this.endUs && this.#settings.storedFormat !== 6) return null;
+      if (atUs >= this.endUs) return null;
       const { faults, undoing, text, endText, hit = [] } = castAtBegin(view, atUs);
       endPeriod = this.#record.fault({ kind, text }, faults, atUs);
       occurrences = faults.map(occurrenceOf);

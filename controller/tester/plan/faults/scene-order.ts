@@ -2,7 +2,7 @@
 
 import { createRandom } from "../../../../device/random.ts";
 import { hasBackingLinks } from "../../../experiment/programs/backing.ts";
-import { predates, type RunSettings, type Swarm } from "../settings.ts";
+import type { RunSettings, Swarm } from "../settings.ts";
 import {
   type Drawing,
   drawCrashLoop,
@@ -37,7 +37,7 @@ export function* scenesInOrder(
   tried: Tried,
   timesOf: () => Pick<Drawing, "recovery" | "startUp">,
 ): Generator<FaultGroup, undefined> {
-  const { seed, storedFormat, hasAllFaults = false, sparesMajority = false, faults } = settings;
+  const { seed, hasAllFaults = false, sparesMajority = false, faults } = settings;
   if (kinds.length === 0) return;
   const isSingleNode = settings.bench.boards.length === 1;
   const random = createRandom(seed).fork("scenes");
@@ -51,8 +51,7 @@ export function* scenesInOrder(
     intervalUs: settings.faultIntervalUs,
     ...timesOf(),
   });
-  if (storedFormat === 6) yield* fixedScenes(settings, kinds);
-  else if (settings.swarm !== undefined)
+  if (settings.swarm !== undefined)
     yield* swarmOpening(settings.swarm, hasBackingLinks(settings.backing), kinds, drawingOf);
   else if (seed === 1) yield* opening(settings, kinds, drawingOf);
   else
@@ -62,13 +61,13 @@ export function* scenesInOrder(
     );
   for (;;) {
     const drawing = drawingOf(kinds);
-    yield (predates(8, settings) ? null : drawCrashLoop(drawing)) ?? drawScene(drawing);
+    yield drawCrashLoop(drawing) ?? drawScene(drawing);
   }
 }
 
 /** With all faults, the fixed scenes repeat their power cut. A crash loop follows the first repetition, and a further fault each other. */
 function* opening(settings: RunSettings, kinds: readonly NodeFaultKind[], drawingOf: DrawingOf): Iterable<FaultGroup> {
-  let isLoopDue = !predates(8, settings);
+  let isLoopDue = true;
   for (const scene of fixedScenes(settings, kinds)) {
     const drawing = drawingOf(kinds.filter((kind) => kind !== "lie"));
     const varies = drawing.hasAllFaults && !drawing.sparesMajority && drawing.tried.has("power-cut");
@@ -132,32 +131,26 @@ export function turnOf(scene: FaultGroup, { hasAllFaults }: RunSettings): number
   return hasAllFaults === true ? length + 0.25 : Math.max(1, length) + 1;
 }
 
-/** The kinds take turns, each with its most revealing scene first. In runs of format 6, that never ends. */
+/** The kinds take turns, each with its most revealing scene first. */
 function* fixedScenes(
-  { faults, hasAllFaults, seed, storedFormat }: RunSettings,
+  { faults, hasAllFaults }: RunSettings,
   kinds: readonly NodeFaultKind[],
 ): Generator<FaultGroup, undefined> {
-  const decks = rotated(kinds, seed - 1).map((kind) => {
-    const [first = [], ...rest] = scenesOf(kind, kinds);
-    return { kind, first, scenes: [first, ...rotated(rest, seed - 1)] };
-  });
   if (hasAllFaults === true) {
     const possible = openingScenes
-      .filter(([main]) => storedFormat === 6 || kinds.some((kind) => kind === main?.kind))
+      .filter(([main]) => kinds.some((kind) => kind === main?.kind))
       .map((scene) => scene.filter(({ kind }) => kinds.includes(kind)));
-    yield* decks.filter(({ kind }) => faults.includes(kind)).map(({ first }) => first);
+    yield* kinds.filter((kind) => faults.includes(kind)).map((kind) => scenesOf(kind, kinds)[0] ?? []);
     const offered = kinds.flatMap((kind) => adapterShapes(kind).slice(0, 1));
     for (const scene of possible.filter(({ length }) => length > 0)) {
       yield scene;
       yield* offered.splice(0, 1).map((shape): FaultGroup => [{ ...shape, during: [0, 0.3] }]);
     }
+    return;
   }
-  const rounds = hasAllFaults === true ? 0 : Math.max(...decks.map(({ scenes }) => scenes.length));
-  for (let round = hasAllFaults === true ? 1 : 0; round < rounds || storedFormat === 6; round += 1) {
-    for (const { scenes } of decks) yield scenes[round % scenes.length] ?? [];
+  const decks = kinds.map((kind) => scenesOf(kind, kinds));
+  const rounds = Math.max(1, ...decks.map(({ length }) => length));
+  for (let round = 0; round < rounds; round += 1) {
+    for (const scenes of decks) yield scenes[round % scenes.length] ?? [];
   }
-}
-
-function rotated<Item>(items: readonly Item[], by: number): readonly Item[] {
-  return items.map((item, at) => items.at((at + by) % items.length) ?? item);
 }

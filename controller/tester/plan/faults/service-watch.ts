@@ -44,8 +44,8 @@ export class ServiceWatch {
   }
 
   mustWait(awaited: Awaited, atUs: number, view: RunView): boolean {
-    const { hasAllFaults = false, storedFormat, faultIntervalUs, durationUs, swarm } = this.#settings;
-    const hit = storedFormat === 6 ? [] : [...this.hit.values()].flat();
+    const { hasAllFaults = false, faultIntervalUs, durationUs, swarm } = this.#settings;
+    const hit = [...this.hit.values()].flat();
     const spared = this.#nodes.filter((node) => !hit.includes(node));
     if (this.#last === null || 2 * spared.length < this.#nodes.length) return false;
     if (awaited === "service" && !hasAllFaults) return false;

@@ -20,8 +20,7 @@ export const fencedLock: Workload = {
     };
     return {
       next: (client) => {
-        const holder = holders.get(client) ?? { token: null, writes: 0, lost: [] };
-        holders.set(client, holder);
+        const holder = holders.getOrInsert(client, { token: null, writes: 0, lost: [] });
         if (random.chance(1, 8)) return { type: "read" };
         if (holder.lost.length > 0 && random.chance(1, 6)) return write(random.pick(holder.lost));
         const { token } = holder;

@@ -146,7 +146,7 @@ export type RequestScript = {
   /** These two are set if the model file has such an export. */
   readonly nodesWithClients?: readonly string[] | undefined;
   readonly readinessRequest?: Body | undefined;
-  /** Missing before format 10. `laterReads` and `doubts` are the results of `EndDecisions`. */
+  /** `laterReads` and `doubts` are the results of `EndDecisions`. */
   readonly ending?:
     | { readonly demands: EndDemands; readonly laterReads: readonly Body[]; readonly doubts: readonly Doubts[] }
     | undefined;

@@ -122,14 +122,14 @@ export class RunGuard {
     for (const [refused, port] of this.#simulated)
       if (!simulatedPorts.includes(port)) notes.push({ refused, unlessServed: port });
     const places = new Set<unknown>(notes.flatMap((note) => ("served" in note ? note.served : [])));
-    const changed = notes.find((note) => "changed" in note)?.changed;
+    const [benchFailure] = notes.flatMap(stopSentence);
     const refusals = notes.filter((note) => "refused" in note);
     const addressesWhere = (isServed: boolean): string[] =>
       refusals.filter(({ unlessServed }) => places.has(unlessServed) === isServed).map(({ refused }) => refused);
     return {
       refused: [...new Set([...withoutSearchDomains([...this.#names]), ...addressesWhere(false)])],
       served: addressesWhere(true),
-      stop: changed === undefined ? undefined : { failure: null, benchFailure: stopSentence(changed) },
+      stop: benchFailure === undefined ? undefined : { failure: null, benchFailure },
     };
   }
 
@@ -151,9 +151,16 @@ export class RunGuard {
   }
 }
 
-function stopSentence(path: string): string {
+function stopSentence(note: GuardNote): string | readonly [] {
+  if ("unfitNode" in note) {
+    return (
+      `The program starts Node.js ${note.unfitNode}, in which Adrift cannot guard your files and servers. ` +
+      "Put Node.js 26 first in PATH, or select it in your version manager."
+    );
+  }
+  if (!("changed" in note)) return [];
   return (
-    `A node was stopped before it could change ${path}, of which it has no copy. Keep the data in the project's ` +
+    `A node was stopped before it could change ${note.changed}, of which it has no copy. Keep the data in the project's ` +
     "folder, outside node_modules and .git, or in the directory ADRIFT_DATA, and build the program before the test."
   );
 }

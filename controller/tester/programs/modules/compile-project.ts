@@ -62,7 +62,7 @@ export function hasComputedRequests({ modules }: Pick<Project, "modules">): bool
 }
 
 /** A module, and all that its static imports reach. */
-export function staticallyReached(first: string, sources: ReadonlyMap<string, Source>): ReadonlyMap<string, Source> {
+function staticallyReached(first: string, sources: ReadonlyMap<string, Source>): ReadonlyMap<string, Source> {
   const reached = new Map<string, Source>();
   const paths = new Set([first]);
   for (const path of paths) {

@@ -9,9 +9,6 @@ export const messageDescriptor = 3;
 /** The file beside the launcher that has the `CompiledProject`. */
 export const projectFile = "project.json";
 
-/** The file beside the launcher that Node's thread for hooks runs. */
-export const hooksFile = "hooks.mjs";
-
 /** All paths are relative to the working directory, with `/`, so that they also hold for a copy of the project. */
 export type CompiledProject = {
   readonly entry: string;
@@ -24,8 +21,6 @@ export type CompiledModule = {
   readonly format: ModuleFormat;
   /** What Node runs in the place of the file; `null` if it reads the file itself. */
   readonly code: string | null;
-  /** What `hookRequire` runs in the place of an ES module that needs hooks; otherwise `null`. */
-  readonly asCommonJs: string | null;
   /** Whether `targets` take precedence over Node's own resolution, as `paths` in `tsconfig.json` do. */
   readonly isTypeScript: boolean;
   /** The files behind those literal specifiers that Node may not resolve. */

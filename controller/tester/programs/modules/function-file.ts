@@ -33,9 +33,7 @@ const projects = new WeakMap<FunctionFile, Promise<Project>>();
 
 /** Compiles a file's modules, once. @throws {UserError} if they have an error */
 export function projectOf(file: FunctionFile): Promise<Project> {
-  const project = projects.get(file) ?? compileProject(file);
-  projects.set(file, project);
-  return project;
+  return projects.getOrInsertComputed(file, compileProject);
 }
 
 /**

@@ -5,7 +5,7 @@ import type { PluginBuild } from "esbuild";
 import { bundle, ownModule } from "../../../base/child/bundle.ts";
 import { preload } from "../command.ts";
 import type { Project } from "./compile-project.ts";
-import { hooksFile, projectFile } from "./compiled.ts";
+import { projectFile } from "./compiled.ts";
 import { compiledOf } from "./hook-data.ts";
 
 type LauncherFile = { readonly name: string; readonly text: string };
@@ -19,14 +19,8 @@ export async function launcherOf(project: Project): Promise<readonly [LauncherFi
   });
   return [
     { name: "launcher.cjs", text },
-    { name: projectFile, text: JSON.stringify(await compiledOf(project)) },
-    { name: hooksFile, text: await bundleHookThread() },
+    { name: projectFile, text: JSON.stringify(compiledOf(project)) },
   ];
-}
-
-/** The module that Node runs in its thread for hooks. */
-export function bundleHookThread(): Promise<string> {
-  return bundle({ entryPoints: [ownModule("./hooks/thread", import.meta.url)], banner: {} });
 }
 
 /** The preload for virtual time as one file, which Node loads faster than its parts. */
@@ -38,6 +32,5 @@ export function bundlePreload(): Promise<string> {
       external: true,
     }));
   const plugins = [{ name: "untested", setup }];
-  // `inVirtualTime` never gives a launcher the former time.
-  return bundle({ entryPoints: [preload], external: ["./former.cjs"], plugins, format: "cjs", banner: {} });
+  return bundle({ entryPoints: [preload], plugins, format: "cjs", banner: {} });
 }

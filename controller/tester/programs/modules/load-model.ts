@@ -7,9 +7,8 @@ import { messageOf } from "../../../../device/errors.ts";
 import { UserError } from "../../../base/shell.ts";
 import { compileProject } from "./compile-project.ts";
 import { compiledOf } from "./hook-data.ts";
-import { installHooks } from "./hooks/install.ts";
+import { installHooks } from "./hooks.ts";
 import type { Exports } from "./in-process.ts";
-import { bundleHookThread } from "./launcher.ts";
 import { type Confined, confineModel } from "./model-globals.ts";
 
 /** The exports of a model file. Its functions must be called within `confined`. */
@@ -36,8 +35,7 @@ export async function loadModel(path: string, name: string, print: (text: string
 /** Installs the hooks that a file needs. */
 async function prepare(path: string, name: string): Promise<Prepared> {
   const project = await compileProject({ path, name, folder: dirname(path) });
-  const threadUrl = async () => `data:text/javascript,${encodeURIComponent(await bundleHookThread())}`;
-  await installHooks(await compiledOf(project), project.folder, threadUrl);
+  installHooks(compiledOf(project), project.folder);
   // A file that this process has loaded before may have changed.
   const { entry } = project;
   const earlier = loads.get(entry) ?? 0;

@@ -21,8 +21,8 @@ export function toJavaScript(path: string): Promise<string> {
     const stdin = { contents: readFileSync(path, "utf8"), sourcefile: basename(path), resolveDir: dirname(path) };
     return translate(path, { stdin });
   }
-  // Node 22 has dropped `assert { type: "json" }`, and the hooks load JSON without it.
-  return translate(path, { entryPoints: [path], target: "node20.19", supported: { "import-assertions": false } });
+  // Node lacks `assert { type: "json" }`, and the hooks load JSON without it.
+  return translate(path, { entryPoints: [path], target: "node26", supported: { "import-assertions": false } });
 }
 
 /** Gives an ES module the variables of CommonJS that it uses. */

@@ -72,7 +72,7 @@ test("standard error without line breaks is read in parts", async () => {
 });
 
 test("an exception's first line is kept however long its stack trace is, but not that of an earlier one", async () => {
-  // Node 24 would collapse the equal lines of a recursion.
+  // Node would collapse the equal lines of a recursion.
   const deep = `const error = new TypeError("the cause"); for (let n = 0; n < 30; n++) error.stack += "\\n    at f" + n;`;
   expect((await failureOf(`${deep} throw error`)).lastErrors[0]).toBe("TypeError: the cause");
   const later = await failureOf(`${deep} console.error(error); console.error("later\\n".repeat(20))`);

@@ -137,8 +137,7 @@ export class DataDirectories {
       this.#borrowed = { from, set: from.borrow(), atMs: Date.now() };
     }
     const { from, set } = this.#borrowed;
-    const folder = set.byNode.get(node) ?? new NodeFolder(from.snapshot, join(set.path, node));
-    set.byNode.set(node, folder);
+    const folder = set.byNode.getOrInsertComputed(node, () => new NodeFolder(from.snapshot, join(set.path, node)));
     return { ...this.#borrowed, folder };
   }
 

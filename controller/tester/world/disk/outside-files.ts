@@ -144,7 +144,7 @@ class DataFlow {
     const { node, start, use, path, wasEmpty } = change;
     const earlier = use === "replace" || use === "remove" ? undefined : this.#changes.get(path);
     this.#changes.set(path, (earlier ?? new Map()).set(`${node} ${start} ${use} ${wasEmpty}`, change));
-    this.#changedIn.set(dirname(path), (this.#changedIn.get(dirname(path)) ?? new Set<string>()).add(path));
+    this.#changedIn.getOrInsert(dirname(path), new Set()).add(path);
   }
 
   #read(read: OutsideUse): void {

@@ -11,7 +11,7 @@ import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { drawnKinds, Nemesis } from "../../plan/faults/nemesis.ts";
 import type { FaultChange, FaultPlan, RunView } from "../../plan/faults/plan.ts";
 import { RecordedPlan } from "../../plan/faults/recorded-plan.ts";
-import { predates, type RunSettings } from "../../plan/settings.ts";
+import type { RunSettings } from "../../plan/settings.ts";
 import type { Executor } from "./executor.ts";
 
 /** The faults of one run. */
@@ -21,8 +21,6 @@ export class SimulatedFaults {
   readonly plan: FaultPlan;
   /** By their ids. An active fault has the end of the run as its own. */
   readonly #faults = new Map<number, NodeFault>();
-  /** Whether a change follows all other events of its microsecond. Then it does not matter when it was planned. */
-  readonly #comesLast: boolean;
   #zeroUs = 0;
   /** The event for the next change of the plan, and the view for it; `null` before `begin`. */
   #next: { readonly ticket: Ticket; readonly view: () => RunView } | null = null;
@@ -30,11 +28,10 @@ export class SimulatedFaults {
   constructor(settings: RunSettings, world: NodeWorld, random: Random, executor: Executor) {
     const { bench } = settings;
     const injector = createFaultInjector(bench, random, faultActions);
-    this.#comesLast = !predates(7, settings);
     this.#world = world;
     this.#executor = executor;
     this.plan =
-      !predates(6, settings) && drawnKinds(settings).length > 0
+      drawnKinds(settings).length > 0
         ? new Nemesis(settings, injector, true)
         : settings.recorded
           ? new RecordedPlan(settings, injector)
@@ -73,7 +70,8 @@ export class SimulatedFaults {
     if (nextUs === null) return;
     const { queue } = this.#world;
     const ticket = queue.at(this.#zeroUs + nextUs, () => {
-      const change = this.#comesLast && queue.nextUs === queue.nowUs ? null : this.plan.take(view());
+      // A change follows all other events of its microsecond, so it does not matter when it was planned.
+      const change = queue.nextUs === queue.nowUs ? null : this.plan.take(view());
       if (change !== null) this.#carryOut(change);
       this.#follow(view);
     });

@@ -33,7 +33,7 @@ const ofFolderCopy = [
   [change, "replace"],
 ];
 
-/** @type {Record<string, Arguments | ((args: unknown[]) => Arguments)>} By native function or job. Older versions of Node lack some. */
+/** @type {Record<string, Arguments | ((args: unknown[]) => Arguments)>} By native function or job. Early versions of Node 26 lack some. */
 const argumentsByName = {
   open: ([, flags]) => [ofOpen(flags)],
   openFileHandle: ([, flags]) => [ofOpen(flags)],

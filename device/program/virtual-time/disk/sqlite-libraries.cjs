@@ -12,6 +12,7 @@ const { locateBackup, locateUnfollowed, withLocatedFiles } = require("./sqlite-f
  * @param {(path: string) => void} [onOtherAddOn]
  */
 function findSqlite(onLibrary, onOtherAddOn) {
+  // In real time, the program may run in a Node without this module.
   const builtIn = /** @type {NodeSqlite | undefined} */ (
     withoutWarnings(() => /** @type {unknown} */ (process.getBuiltinModule?.("node:sqlite")))
   );
@@ -36,13 +37,12 @@ function nodeSqlite(exports) {
     Database,
     Statement,
     replaceDatabase(replacement) {
-      // Newer versions of Node export the class by two names.
+      // Later versions of Node 26 export the class by two names.
       for (const [name, value] of Object.entries(exports))
         if (value === Database) Reflect.set(exports, name, replacement);
     },
     opensReadOnly: ([, options]) => Object(options).readOnly === true,
     define(connection, { name, deterministic, compute }) {
-      if (define === undefined) throw new Error("Node 22.13 has added functions of the application.");
       define.call(connection, name, { deterministic, varargs: true, useBigIntArguments: true }, compute);
     },
     openPlain() {
@@ -73,7 +73,7 @@ function betterSqlite(exports) {
     opensReadOnly: ([, , , isReadOnly]) => isReadOnly === true,
     define(connection, { name, deterministic, compute }) {
       const [argumentCount, safeIntegers, isDirectOnly] = [-1, 1, false];
-      define?.call(connection, compute, name, argumentCount, safeIntegers, deterministic, isDirectOnly);
+      define.call(connection, compute, name, argumentCount, safeIntegers, deterministic, isDirectOnly);
     },
     openPlain() {
       const [isAnonymous, isReadOnly, mustExist, timeoutMs, unused] = [true, false, false, 0, Array(4).fill(null)];

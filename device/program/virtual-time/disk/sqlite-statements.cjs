@@ -114,7 +114,6 @@ function follow(statement, run, onCommit) {
   const end = () => {
     const { connection, name, uncommitted } = file;
     const first = uncommitted ?? write;
-    // Before Node 22.16, every write counts as a commit.
     const isOpen = first !== null && (connection.isTransaction ?? connection.inTransaction) === true;
     file.uncommitted = isOpen ? first : null;
     if (first !== null && !isOpen && !rollsBack) onCommit(name, first);

@@ -10,7 +10,7 @@ const { agenda } = require("../agenda.cjs");
 const { defined } = require("../defined.cjs");
 const { nativeBinding } = require("../intercept.cjs");
 const { createDelayRandom } = require("../seeded.cjs");
-const { inStep, uv } = require("./handles.cjs");
+const { inStep } = require("./handles.cjs");
 const { readSocket } = require("./socket-calls.cjs");
 
 const { streamBaseState, kReadBytesOrError, kArrayBufferOffset } = defined(nativeBinding("stream_wrap"));
@@ -19,10 +19,6 @@ const random = createDelayRandom("sockets/", agenda);
 const shares = { cut: 1 / 8, delayed: 1 / 16 };
 /** The size of Node's reads. */
 const readBytesMax = 64 << 10;
-
-const [uvMajor = 0, uvMinor = 0] = process.versions.uv.split(".").map(Number);
-/** Before 1.52, libuv takes a short read from a broken connection for the end of the stream, and never reports the error. */
-const hidesErrorAfterData = uvMajor === 1 && uvMinor < 52;
 
 class StreamReader {
   bytesRead = 0;
@@ -93,14 +89,12 @@ class StreamReader {
       return;
     }
     const chunk = this.#takeChunk();
-    const isLastAndShort = this.hasEnded && !this.hasUnread && chunk.length < this.#readBytes;
     this.#schedule();
     if (this.userBuffer === null) this.#deliver(chunk.length, new Uint8Array(chunk).buffer);
     else {
       this.userBuffer.set(chunk);
       this.userBuffer = this.#deliver(chunk.length, undefined) ?? this.userBuffer;
     }
-    if (hidesErrorAfterData && isLastAndShort && this.isReading) this.#ending = uv.UV_EOF;
   }
 
   get #readBytes() {

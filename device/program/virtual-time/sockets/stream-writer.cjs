@@ -45,7 +45,7 @@ class StreamWriter {
   }
 
   /**
-   * @param {Request | null} given Newer versions of Node give no request, and expect one back if the write is pending.
+   * @param {Request | null} given Later versions of Node 26 give no request, and expect one back if the write is pending.
    * @param {Uint8Array} bytes
    * @returns {number | object}
    */

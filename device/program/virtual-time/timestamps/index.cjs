@@ -52,7 +52,7 @@ function translate(values) {
  * @type {(sample: fs.Stats | fs.BigIntStats) => void}
  */
 function trapUnknown(sample) {
-  // Newer versions of Node derive the dates from these fields, in getters of the prototype.
+  // Node derives the dates from these fields, in getters of the prototype.
   const names = Object.keys(sample).filter((name) => name.includes("time"));
   for (const name of names) {
     const unknown = name.endsWith("Ns") ? unknownMs * 1e6 : unknownMs;

@@ -1,6 +1,6 @@
 "use strict";
 /**
- * Checks a version of Node that Adrift was not tested with. The preload replaces native functions that no release of Node has to
+ * Checks a later version of Node than Adrift was tested with. The preload replaces native functions that no release of Node has to
  * keep. If one is bypassed, the bench misses a flush or a connection, and blames a correct program.
  */
 
@@ -10,8 +10,8 @@ const { tmpdir } = require("node:os");
 const { join } = require("node:path");
 const { trials } = require("./trials.cjs");
 
-/** The major versions on which `.ci/full` compares virtual time with plain Node. */
-const testedMajors = [20, 22, 24, 26];
+/** The major version on which `.ci/full` compares virtual time with plain Node. */
+const testedMajor = 26;
 
 /** Less than the time for which the bench waits for a start. */
 const limitMs = 10_000;
@@ -23,7 +23,7 @@ const turnsMax = 1_000;
  * @returns {string | null} Why this Node needs real time, as part of a sentence; `null` if it is tested, or passes the check.
  */
 function findObstacle(preload) {
-  if (testedMajors.includes(Number.parseInt(process.versions.node, 10))) return null;
+  if (Number.parseInt(process.versions.node, 10) === testedMajor) return null;
   const lines = linesByTrial(outputOfTrials(preload));
   const failed = Object.entries(trials).find(([name, { expected }]) => {
     const seen = lines.get(name)?.map(({ type, call }) => `${type} ${call}`) ?? [];
@@ -32,7 +32,7 @@ function findObstacle(preload) {
   if (failed === undefined) return null;
   return (
     `the program runs in Node.js ${process.versions.node}, in which Adrift cannot follow ${failed[0]}. ` +
-    `Virtual time is tested with Node.js ${testedMajors.join(", ")}`
+    `Virtual time is tested with Node.js ${testedMajor}`
   );
 }
 
@@ -86,4 +86,4 @@ function turns() {
   return Array.from({ length: turnsMax }, (_, turn) => `${lineOf(turn)}\n`).join("");
 }
 
-module.exports = { findObstacle, testedMajors };
+module.exports = { findObstacle };

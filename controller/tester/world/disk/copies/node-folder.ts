@@ -60,7 +60,7 @@ export class NodeFolder {
     const { mapped } = this.project.snapshot;
     const spellings = mapped.includes(realPath(working)) ? [...mapped, working] : mapped;
     if (spellings.length === 0) return (word) => word;
-    const escaped = spellings.map((folder) => folder.replace(/[^\w/]/g, "\\$&")).join("|");
+    const escaped = spellings.map(RegExp.escape).join("|");
     const paths = new RegExp(String.raw`(?<=^|[${boundary}]|:|://)(?:${escaped})(?=$|[${boundary}\\/])`, "g");
     return (word) => word.replace(paths, (folder) => this.project.pathOf(realPath(folder)));
   }

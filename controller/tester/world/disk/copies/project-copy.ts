@@ -3,6 +3,7 @@
 import {
   constants,
   copyFileSync,
+  cpSync,
   lstatSync,
   mkdirSync,
   readdirSync,
@@ -13,7 +14,7 @@ import {
 } from "node:fs";
 import { basename, join, relative, sep } from "node:path";
 import { errorCode } from "../../../../../device/errors.ts";
-import { entriesIn, orElse, realPath, removePath } from "../../../../base/file-system.ts";
+import { orElse, realPath, removePath } from "../../../../base/file-system.ts";
 import { bytecodeFolder, type Entry, type Folder, type Link } from "./project-listing.ts";
 import type { ProjectSnapshot } from "./project-snapshot.ts";
 
@@ -120,18 +121,15 @@ export class ProjectCopy {
       const isOfProject = path.startsWith(this.top + sep);
       if (stats?.isDirectory() === true) {
         if (!lacksLinks.has(errorCode(error))) throw error;
-        if (isOfProject || basename(path) === "node_modules") copyFolder(realPath(original), path);
+        if (isOfProject || basename(path) === "node_modules")
+          cpSync(realPath(original), path, { recursive: true, filter: isFileOrFolder });
       } else if (stats?.isFile() === true && (isOfProject || stats.size <= unlinkedBytesMax))
         orElse(() => copyFileSync(original, path), undefined);
     }
   }
 }
 
-/** Leaves out links. Not `cpSync`, which crashes in Node 22 for Windows if a path has a letter such as "é". */
-function copyFolder(original: string, copy: string): void {
-  for (const { path, stats } of entriesIn(original)) {
-    const target = join(copy, relative(original, path));
-    if (stats.isDirectory()) mkdirSync(target);
-    else if (stats.isFile()) copyFileSync(path, target);
-  }
+function isFileOrFolder(path: string): boolean {
+  const stats = lstatSync(path);
+  return stats.isFile() || stats.isDirectory();
 }

@@ -29,10 +29,9 @@ export class TestFolders {
   /** Takes the snapshot of a command's project at the first call. */
   static of(cleanup: CleanupProcess, command: ProgramCommand): TestFolders {
     const project = projectFoldersOf(command);
-    const byProject = known.get(cleanup) ?? new Map<string, TestFolders>();
-    const folders = byProject.get(project.join()) ?? new TestFolders(cleanup, project);
-    known.set(cleanup, byProject.set(project.join(), folders));
-    return folders;
+    return known
+      .getOrInsert(cleanup, new Map())
+      .getOrInsertComputed(project.join(), () => new TestFolders(cleanup, project));
   }
 
   private constructor(cleanup: CleanupProcess, project: ProjectFolders) {

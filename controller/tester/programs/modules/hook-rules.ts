@@ -1,6 +1,7 @@
-/** What the hooks add to Node's loader, apart from how each version of Node calls them. */
+/** What the hooks add to Node's loader. */
 
 import { readFileSync, realpathSync } from "node:fs";
+import type { LoadHookContext, ResolveHookContext } from "node:module";
 import { dirname, isAbsolute, join, resolve } from "node:path";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import {
@@ -10,10 +11,10 @@ import {
   type ModuleFormat,
   ownPackage,
   type RequestKind,
-} from "../compiled.ts";
+} from "./compiled.ts";
 
 /** What the hooks of one project start from. */
-export type HookSetup = {
+type HookSetup = {
   readonly modules: CompiledProject["modules"];
   /** The folder to which its paths are relative. */
   readonly folder: string;
@@ -22,18 +23,10 @@ export type HookSetup = {
 };
 
 /** A request while the program runs. `parent` is the path of the module that asks, if that is a file. */
-export type LiveRequest = { readonly specifier: string; readonly kind: RequestKind; readonly parent: string | null };
+type LiveRequest = { readonly specifier: string; readonly kind: RequestKind; readonly parent: string | null };
 
 /** A result of the hook `load`. */
-export type Loaded = { readonly format: ModuleFormat; readonly source: string; readonly shortCircuit: true };
-
-/** The fields of the contexts that Node gives to `resolve` and `load`. */
-export type HookContext = {
-  /** Node 20 gives `load` none. */
-  readonly conditions?: Iterable<string> | undefined;
-  readonly parentURL?: string | undefined;
-  readonly importAttributes?: { readonly type?: string | undefined } | undefined;
-};
+type Loaded = { readonly format: ModuleFormat; readonly source: string; readonly shortCircuit: true };
 
 const endings = ["", ".tsx", ".ts", ".jsx", ".js"].flatMap((ending) => [ending, `/index${ending}`]);
 
@@ -52,14 +45,14 @@ export class HookRules {
   }
 
   /** `undefined` unless the path is that of one of the user's modules. */
-  moduleAt(path: string | null): CompiledModule | undefined {
+  #moduleAt(path: string | null): CompiledModule | undefined {
     return path === null ? undefined : this.#modules.get(path);
   }
 
   /** The path for a request that Node is not asked about; otherwise `null`. */
   resolveFirst(request: LiveRequest): string | null {
     if (request.specifier === ownPackage) return this.ownPath;
-    const isOurs = this.moduleAt(request.parent)?.isTypeScript || isAbsoluteSpecifier(request.specifier);
+    const isOurs = this.#moduleAt(request.parent)?.isTypeScript || isAbsoluteSpecifier(request.specifier);
     return isOurs ? this.#targetOf(request) : null;
   }
 
@@ -74,18 +67,18 @@ export class HookRules {
   }
 
   /** What Node runs for a file; `null` if it reads the file itself. */
-  load(path: string | null, context: HookContext): Loaded | null {
-    if (path === this.ownPath) return exportsOfRequired(path, ownPackage, this.#setup.ownNames, "all");
+  load(path: string | null, context: LoadHookContext): Loaded | null {
+    if (path === this.ownPath) return exportsOfRequired(path, ownPackage, this.#setup.ownNames);
     if (path?.endsWith(".json") && kindOf(context) === "import" && context.importAttributes?.type === undefined) {
       const value: unknown = JSON.parse(readFileSync(path, "utf8").replace(/^\uFEFF/, ""));
-      return exportsOfRequired(path, path, Array.isArray(value) ? [] : Object.keys(Object(value)), "all");
+      return exportsOfRequired(path, path, Array.isArray(value) ? [] : Object.keys(Object(value)));
     }
-    const { format, code = null } = this.moduleAt(path) ?? {};
+    const { format, code = null } = this.#moduleAt(path) ?? {};
     return format === undefined || code === null ? null : { format, source: code, shortCircuit: true };
   }
 
   #targetOf({ specifier, kind, parent }: LiveRequest): string | null {
-    const targets = this.moduleAt(parent)?.targets[kind] ?? {};
+    const targets = this.#moduleAt(parent)?.targets[kind] ?? {};
     const target = Object.hasOwn(targets, specifier) ? targets[specifier] : undefined;
     return target === undefined ? null : this.#locate(target);
   }
@@ -95,31 +88,22 @@ export class HookRules {
   }
 }
 
-/**
- * An ES module at `path` that exports what `require` returns for a specifier.
- *
- * @param defaultExport Whether that is all of the value, or only its field `default`.
- */
-export function exportsOfRequired(
-  path: string,
-  specifier: string,
-  names: readonly string[],
-  defaultExport: "all" | "field",
-): Loaded {
-  const fields = defaultExport === "all" ? names.filter((name) => name !== "default") : names;
+/** An ES module at `path` that exports what `require` returns for a specifier, both as a whole and by these names. */
+function exportsOfRequired(path: string, specifier: string, names: readonly string[]): Loaded {
+  const fields = names.filter((name) => name !== "default");
   const lines = [
     'import { createRequire } from "node:module";',
     `const all = createRequire(${JSON.stringify(path)})(${JSON.stringify(specifier)});`,
     ...fields
       .map((name) => JSON.stringify(name))
       .map((name, at) => `const field${at} = all[${name}]; export { field${at} as ${name} };`),
-    defaultExport === "all" ? "export default all;" : "",
+    "export default all;",
   ];
   return { format: "module", source: lines.join("\n"), shortCircuit: true };
 }
 
 /** The request behind a call of the hook `resolve`. */
-export function requestOf(specifier: string, context: HookContext): LiveRequest {
+export function requestOf(specifier: string, context: ResolveHookContext): LiveRequest {
   return { specifier, kind: kindOf(context), parent: pathOf(context.parentURL) };
 }
 
@@ -133,7 +117,7 @@ export function pathOf(url: string | undefined): string | null {
   return url?.startsWith("file:") ? fileURLToPath(url) : null;
 }
 
-function kindOf({ conditions = [] }: HookContext): RequestKind {
+function kindOf({ conditions }: LoadHookContext | ResolveHookContext): RequestKind {
   return [...conditions].includes("require") ? "require" : "import";
 }
 
