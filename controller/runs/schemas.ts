@@ -98,6 +98,7 @@ const draw = z.object({
     victim: z.string().optional(),
     rushes: z.boolean(),
     outlasts: z.boolean(),
+    outlastedNodes: amount.exactOptional(),
   }),
 });
 
