@@ -1,6 +1,5 @@
 import { setFlagsFromString } from "node:v8";
 import { defineConfig, type UserWorkspaceConfig } from "vitest/config";
-import { nativeModules } from "./test/native-modules.ts";
 import { QuietReporter } from "./test/quiet-reporter.ts";
 
 declare module "vitest" {
@@ -17,7 +16,9 @@ setFlagsFromString("--min-semi-space-size=16");
 
 const usual = {
   environment: "node",
-  setupFiles: "test/seed.ts",
+  // See docs/decisions/0032-node-loads-the-tests.md.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
+  setupFiles: ["test/modules.ts", "test/seed.ts"],
   provide: { isThorough: false },
   pool: "threads",
   // A worker loads each module once, not once for each test file. So a test must restore whatever it replaces.
@@ -30,11 +31,9 @@ const usual = {
   hookTimeout: 300_000,
 } as const;
 
-const plugins = [nativeModules()];
-
 function project(name: string, files: string, ...except: readonly string[]): UserWorkspaceConfig {
   const include = [`{device,hardware,sim,controller,test}/${files}`];
-  return { plugins, test: { ...usual, name, include, exclude: ["**/node_modules/**", "**/dist/**", ...except] } };
+  return { test: { ...usual, name, include, exclude: ["**/node_modules/**", "**/dist/**", ...except] } };
 }
 
 /** The tests that need only Node. `npm test` runs the quick ones, and `npm run test:slow` the campaigns and whole commands. */

@@ -1,13 +1,14 @@
 import { delimiter } from "node:path";
 import { defineConfig } from "vitest/config";
 import { groups } from "./test/groups.ts";
-import { nativeModules } from "./test/native-modules.ts";
 
 const usual = {
   environment: "node",
+  // See docs/decisions/0032-node-loads-the-tests.md.
+  experimental: { viteModuleRunner: false, nodeLoader: false },
   // Native code of serial ports ends a process in whose threads it is loaded.
   pool: "forks",
-  setupFiles: ["test/seed.ts"],
+  setupFiles: ["test/modules.ts", "test/seed.ts"],
   env: {
     // A test that has no mirror of its own fails, and does not download from nodejs.org.
     NODEJS_ORG_MIRROR: "no-mirror:",
@@ -18,15 +19,12 @@ const usual = {
   expect: { poll: { timeout: 120_000, interval: 10 } },
 } as const;
 
-const plugins = [nativeModules()];
-
 /** The system tests: what a user does, with real processes, devices, files and an installed package. Each group is a project. */
 export default defineConfig({
   test: {
     globalSetup: "controller/base/command.fixture.ts",
     passWithNoTests: false,
     projects: groups.map(({ name, files, filesAtOnce, minutesMax = 5, isThorough = false }, at) => ({
-      plugins,
       test: {
         ...usual,
         name,

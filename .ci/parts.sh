@@ -34,7 +34,7 @@ run_since() {
     exit 64
   fi
   install_dependencies
-  if ! npx --no-install tsx scripts/gate/since.ts "$commit" >"$scratch/selected"; then
+  if ! node scripts/gate/since.ts "$commit" >"$scratch/selected"; then
     note "The whole gate runs."
     run_parts "${gate[@]}"
     return

@@ -3,7 +3,7 @@
 
 if (Number.parseInt(process.versions.node, 10) >= 26) {
   process.once("beforeExit", reportDeadlock);
-  void start().then(() => process.off("beforeExit", reportDeadlock));
+  start().then(() => process.off("beforeExit", reportDeadlock), reportFailure);
 } else {
   const advice =
     "SUDO_USER" in process.env
@@ -17,23 +17,21 @@ if (Number.parseInt(process.versions.node, 10) >= 26) {
 async function start() {
   const source = new URL("../controller/cli/main.ts", import.meta.url);
   if (process.getBuiltinModule("node:fs").existsSync(source)) {
-    const { importSource } = await import("../controller/base/compile.mjs");
-    await importSource(source, showProgress);
+    const { importSource } = await import("../controller/base/import-source.mjs");
+    await importSource(source);
   } else {
     await import("../dist/controller/cli/main.js");
   }
 }
 
 /**
- * Shows a long compilation in a terminal, as for the first command in a checkout.
+ * Reports a module that does not load, as after an edit. Node would end with the status that means "invalid".
  *
- * @param {number} done
- * @param {number} total
+ * @param {Error} error
  */
-function showProgress(done, total) {
-  if (!process.stderr.isTTY || total < 100) return;
-  if (done < total) process.stderr.write(`Compiling sources: ${done} of ${total}\r`);
-  else process.stderr.clearLine(0);
+function reportFailure(error) {
+  process.stderr.write(`${error.stack}\n`);
+  process.exit(70);
 }
 
 /** Node would end with the status that means "valid". */

@@ -13,7 +13,6 @@ import {
   makeFolder,
   readDocuments,
   realTimeCommands,
-  root,
   withAbsoluteImports,
 } from "./documents.ts";
 import { lacks } from "./parts.fixture.ts";
@@ -53,9 +52,8 @@ class DocumentShell {
     mkdirSync(bin);
     // `npx` finds this project's commands only in a checkout.
     const npx = join(bin, "npx");
-    const tsx = join(root, "node_modules/tsx/dist/cli.mjs");
     const script = `[ "$1" = --no-install ] && shift
-case "$1" in adrift) command="${adrift}" ;; tsx) command="${tsx}" ;; esac
+case "$1" in adrift) command="${adrift}" ;; esac
 shift
 exec "${process.execPath}" "$command" "$@"`;
     writeFileSync(npx, `#!/bin/sh\n${script}\n`);

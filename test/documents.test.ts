@@ -30,25 +30,22 @@ const folder = makeFolder();
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 describe("the documents agree with the code", () => {
-  test("the run in README.md is from the demo's output (otherwise: npx tsx test/write-documents.ts)", async () => {
+  test("the run in README.md is from the demo's output (otherwise: node test/write-documents.ts)", async () => {
     const { out } = await runCommand("npx adrift demo", folder);
     expect(generatedPart(readDocument("README.md"), "demo")).toBe(demoPicture(out));
   });
 
-  test("the list of labs agrees with their lab.yaml (otherwise: npx tsx test/write-documents.ts)", () => {
+  test("the list of labs agrees with their lab.yaml (otherwise: node test/write-documents.ts)", () => {
     expect(generatedPart(readDocument("docs/labs/README.md"), "labs")).toBe(labTable());
   });
 
-  test("the list of mutants agrees with sim/mutants.ts (otherwise: npx tsx test/write-documents.ts)", () => {
+  test("the list of mutants agrees with sim/mutants.ts (otherwise: node test/write-documents.ts)", () => {
     expect(generatedPart(invariants, "mutants")).toBe(mutantTables());
   });
 
-  test.each(faultTables())(
-    "%s has the current %s (otherwise: npx tsx test/write-documents.ts)",
-    (path, name, table) => {
-      expect(generatedPart(readDocument(path), name)).toBe(table);
-    },
-  );
+  test.each(faultTables())("%s has the current %s (otherwise: node test/write-documents.ts)", (path, name, table) => {
+    expect(generatedPart(readDocument(path), name)).toBe(table);
+  });
 
   test("the list of invariants is complete", () => {
     const [, onBoards = "", inTheWorld = ""] = invariants.text.split(/^## /m);

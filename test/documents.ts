@@ -253,5 +253,5 @@ export function mutantTables(): string {
 
 /** Runs a TypeScript file as a Node test. Throws with its output if it fails. */
 export function runNodeTest(file: string): void {
-  execFileSync(process.execPath, ["--import", "tsx", file], { cwd: root, encoding: "utf8", stdio: "pipe" });
+  execFileSync(process.execPath, [file], { cwd: root, encoding: "utf8", stdio: "pipe" });
 }

@@ -11,8 +11,8 @@ const project = join(top, "project");
 
 beforeAll(async () => {
   install(project, await pack(top));
-  const packages = ["typescript", "tsx", "vitest", "express", "ioredis", "@types/node"];
-  for (const tool of [...packages, ".bin/tsc", ".bin/tsx", ".bin/vitest"]) {
+  const packages = ["typescript", "vitest", "express", "ioredis", "@types/node"];
+  for (const tool of [...packages, ".bin/tsc", ".bin/vitest"]) {
     const link = join(project, "node_modules", tool);
     rmSync(link, { recursive: true, force: true });
     mkdirSync(dirname(link), { recursive: true });

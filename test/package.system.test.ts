@@ -8,7 +8,6 @@ import { createInterface } from "node:readline";
 import { fileURLToPath, pathToFileURL } from "node:url";
 import { build } from "esbuild";
 import { beforeAll, describe, expect, onTestFinished, test } from "vitest";
-import { topFolders } from "../controller/base/compile.mjs";
 import { simavrParts } from "../controller/bench/cutters/relay/avr-board.fixture.ts";
 import { fetchFirmata } from "../controller/bench/cutters/relay/firmata.fixture.ts";
 import { plugInPanel } from "../controller/bench/panel/panel.fixture.ts";
@@ -198,7 +197,7 @@ describe("given the package, packed and installed in an empty folder", () => {
   test("then it declares every package that its modules import", async () => {
     const { dependencies, optionalDependencies } = JSON.parse(readFileSync(join(installed, "package.json"), "utf8"));
     const { metafile } = await build({
-      entryPoints: topFolders.map((top) => join(installed, "dist", top, "**/*.js")),
+      entryPoints: ["device", "hardware", "sim", "controller"].map((top) => join(installed, "dist", top, "**/*.js")),
       external: ["*"],
       bundle: true,
       format: "esm",

@@ -50,7 +50,7 @@ function unattendedExamples({ path, text }: Document): readonly string[] {
   // Contributors work in a checkout, which has these tools.
   const typed = /^docs\/(?:guide|labs|reference)\//.test(path)
     ? /^(?:\w+=\w+ )*npx adrift\b/
-    : /^(?:\w+=\w+ )*npx (?:adrift|tsx|vitest)\b/;
+    : /^(?:\w+=\w+ )*npx (?:adrift|vitest)\b/;
   const isTyped = (line: string) =>
     typed.test(line) &&
     !fetching.test(line.replace(typed, "")) &&

@@ -1,4 +1,4 @@
-/** Updates the generated parts of documents, and the library for Go: `npx tsx test/write-documents.ts`. */
+/** Updates the generated parts of documents, and the library for Go: `node test/write-documents.ts`. */
 
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";

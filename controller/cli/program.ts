@@ -4,7 +4,7 @@ import { CommanderError } from "commander";
 import { DataFolderError } from "../../device/board/disk/data-folder-error.ts";
 import { TextFileError } from "../../device/board/text-file.ts";
 import { BrokerError } from "../../device/broker/broker.ts";
-import { stackOf } from "../../device/errors.ts";
+import { errorCode, stackOf } from "../../device/errors.ts";
 import { KeysError } from "../../device/mqtt/read-keys.ts";
 import { printable } from "../../device/printable.ts";
 import { YamlFileError } from "../../hardware/yaml-file-error.ts";
@@ -28,6 +28,11 @@ export function explain(error: unknown, shell: Shell): ExitStatus {
   if (fileProblem !== null) {
     shell.err.write(`${printable(fileProblem)}\n`);
     return exitStatus.usage;
+  }
+  if (/^ERR_\w+_TYPESCRIPT_SYNTAX$/.test(errorCode(error))) {
+    // In a checkout, learners edit the sources. The stack starts with the place and the line.
+    shell.err.write(`${stackOf(error).split("\n    at ")[0]}\n`);
+    return exitStatus.fault;
   }
   shell.err.write(
     `This is an error in Adrift, not in your input. Please report it with these lines:\n\n` +

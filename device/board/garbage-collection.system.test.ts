@@ -30,7 +30,7 @@ test.each([
 ])(
   "given %d bytes of memory, then the space for new objects is %s at first, and large with a large state",
   async (memory, first) => {
-    const options = ["--import", "tsx", "--input-type=module", "--eval", programWith(memory)];
+    const options = ["--input-type=module", "--eval", programWith(memory)];
     const { stdout } = await promisify(execFile)(process.execPath, options, { cwd: import.meta.dirname });
     expect(stdout).toBe(`${first}\nlarge\n`);
   },
@@ -55,7 +55,7 @@ const busyProgram = `
 `;
 
 test("given much memory and a small state, then the space for new objects grows to 16 MB under load, and no further", async () => {
-  const options = ["--import", "tsx", "--input-type=module", "--eval", busyProgram];
+  const options = ["--input-type=module", "--eval", busyProgram];
   const { stdout } = await promisify(execFile)(process.execPath, options, { cwd: import.meta.dirname });
   expect(stdout).toBe("16\n");
 });

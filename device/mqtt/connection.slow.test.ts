@@ -159,7 +159,7 @@ test("given a busy process, when its encrypted connection times out, then it con
 });
 
 /**
- * Blocks for longer than the pause before the next attempt. The new timer updates the clock of the event loop, so that Node 20
+ * Blocks for longer than the pause before the next attempt. The new timer updates the clock of the event loop, so that Node
  * runs all timers that are due before it reports closed sockets.
  */
 function letTimersOvertake(): void {

@@ -11,7 +11,7 @@ const program = `
 `;
 
 test("given a program with a timer that never ends, when its input ends, then it has answered, and its process ends", async () => {
-  const node = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "--eval", program]);
+  const node = spawn(process.execPath, ["--input-type=module", "--eval", program]);
   const send = (body: object) => node.stdin.write(`${JSON.stringify({ src: "c1", dest: "n1", body })}\n`);
   send({ type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"] });
   send({ type: "echo", msg_id: 2, echo: "hello" });
@@ -31,7 +31,7 @@ test("given a program with a timer that never ends, when its input ends, then it
 async function bodiesOfAsyncEcho(init: object) {
   const source = `import { serve } from "./device/program/serve.ts";
     serve(async () => (await new Promise(setImmediate), { echo: async ({ echo }) => ({ echo: await echo }) }));`;
-  const node = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "--eval", source]);
+  const node = spawn(process.execPath, ["--input-type=module", "--eval", source]);
   const bodies = [
     { type: "init", msg_id: 1, node_id: "n1", node_ids: ["n1"], ...init },
     { type: "echo", msg_id: 2, echo: "hello" },

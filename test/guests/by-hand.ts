@@ -1,4 +1,4 @@
-/** Starts a home for experiments by hand, until Ctrl-C: `npx tsx test/guests/by-hand.ts [NAME...]`. Each name is a running Pi. */
+/** Starts a home for experiments by hand, until Ctrl-C: `node test/guests/by-hand.ts [NAME...]`. Each name is a running Pi. */
 
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";

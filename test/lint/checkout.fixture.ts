@@ -18,6 +18,5 @@ export function writeCheckout(folder, files) {
 /** Runs the part of `npm run lint` that follows Biome. */
 export function checkHouseRules(cwd) {
   const command = fileURLToPath(new URL("../../scripts/lint/main.ts", import.meta.url));
-  const tsx = new URL("../../node_modules/tsx/dist/loader.mjs", import.meta.url).href;
-  return spawnSync(process.execPath, ["--import", tsx, command], { cwd, encoding: "utf8" });
+  return spawnSync(process.execPath, [command], { cwd, encoding: "utf8" });
 }

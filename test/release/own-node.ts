@@ -2,7 +2,7 @@
  * A release test of the card image: an emulated board installs Node from its card, as after `adrift flash --node`. Then it runs
  * `faults-on-board.ts`, and the doctor reads its system.
  *
- *   npx tsx test/release/own-node.ts
+ *   node test/release/own-node.ts
  */
 
 import assert from "node:assert/strict";

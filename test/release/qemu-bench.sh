@@ -19,4 +19,4 @@ for up in false true; do
     { echo "No board recorded a carrier with \"up\": $up." >&2; exit 1; }
 done
 
-npx --no-install tsx test/release/own-node.ts
+node test/release/own-node.ts

@@ -5,7 +5,7 @@ import { lacks } from "../parts.fixture.ts";
 import { descendantsCpuSeconds } from "./cpu-time.ts";
 
 function measure(options: string, ...words: string[]) {
-  const command = ["--import", "tsx", "test/services/measure.ts", `--options=${options}`, ...words];
+  const command = ["test/services/measure.ts", `--options=${options}`, ...words];
   return spawnSync(process.execPath, command, { encoding: "utf8" });
 }
 

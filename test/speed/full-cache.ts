@@ -2,7 +2,7 @@
  * Fills a cache of the default size on three boards, and does what takes a board longest. Prints for each phase the longest
  * turn of any board in processor time, the most memory, and the elections. Linux only.
  *
- * `npx tsx test/speed/full-cache.ts [--value-bytes 8] [--timing lan]`
+ * `node test/speed/full-cache.ts [--value-bytes 8] [--timing lan]`
  */
 
 import { readFileSync, rmSync, writeFileSync } from "node:fs";

@@ -1,5 +1,5 @@
 /**
- * A long load on `adrift up`, while clients of all services come and go: `npx tsx test/speed/soak.ts --minutes 60`. Prints a
+ * A long load on `adrift up`, while clients of all services come and go: `node test/speed/soak.ts --minutes 60`. Prints a
  * line of JSON each minute, to show that memory, disk space and latencies do not grow. `memoryMb` is resident, and `heapMb`
  * and `buffersMb` are live after a collection. With `--small`, boards collect garbage as with 512 MB.
  */

@@ -1,5 +1,5 @@
 /**
- * Measures a cluster with a large state: `npx tsx test/speed/state-size.ts --megabytes 10,100,1000`.
+ * Measures a cluster with a large state: `node test/speed/state-size.ts --megabytes 10,100,1000`.
  *
  * For each size it starts boards, fills the state with values of 60 kB, and prints a line of JSON for each phase: filling,
  * overwriting, a killed board that starts again, and a board that starts again with an erased disk.

@@ -1,5 +1,5 @@
 /**
- * Measures elections in virtual time: `npx tsx test/speed/virtual-fail-over.ts --seeds 300`. The figures
+ * Measures elections in virtual time: `node test/speed/virtual-fail-over.ts --seeds 300`. The figures
  * depend only on the code, so two versions can be compared on a busy machine.
  */
 

@@ -1,5 +1,5 @@
 /**
- * Writes the archive of a release with what it stores and sends: `npx tsx test/upgrades/write-stored.ts COMMIT`. Run it
+ * Writes the archive of a release with what it stores and sends: `node test/upgrades/write-stored.ts COMMIT`. Run it
  * once for each new release. It needs what a `RackOfProcesses` needs, and an idle machine: under load, the connections that
  * record the boards' payloads can miss some.
  */

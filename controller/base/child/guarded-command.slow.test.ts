@@ -19,7 +19,7 @@ test("given such a command, when the process that started it is killed, then bot
   const script = `
     import { spawnGuarded } from "${new URL("guarded-command.ts", import.meta.url)}";
     spawnGuarded(process.execPath, ["-e", ${JSON.stringify(nested)}], { stdio: "inherit" });`;
-  const holder = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "-e", script], {
+  const holder = spawn(process.execPath, ["--input-type=module", "-e", script], {
     stdio: ["ignore", "pipe", "inherit"],
   });
   await once(holder.stdout, "data");

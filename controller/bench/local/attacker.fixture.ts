@@ -1,5 +1,5 @@
 /**
- * A process that attacks a cluster as one client: `node --import tsx attacker.fixture.ts '<settings>'`. It runs until its parent
+ * A process that attacks a cluster as one client: `node attacker.fixture.ts '<settings>'`. It runs until its parent
  * exits. It writes MQTT packets itself, since a library would limit the load.
  */
 

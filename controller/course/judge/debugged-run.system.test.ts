@@ -94,7 +94,7 @@ test("given a run that waits for a debugger, when the command is killed, then th
     const { address } = await startDebuggedRun({ bundle, folder: ".", failure, places: [] });
     console.log(address);
   `;
-  const command = spawn(process.execPath, ["--import", "tsx", "--input-type=module", "--eval", program], {
+  const command = spawn(process.execPath, ["--input-type=module", "--eval", program], {
     cwd: import.meta.dirname,
     // As in an editor's terminal, where each process has a debugger.
     env: { ...process.env, NODE_OPTIONS: "--inspect=0" },

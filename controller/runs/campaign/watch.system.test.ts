@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { expect, onTestFinished, test } from "vitest";
 import { builtCommand } from "../../base/command.fixture.ts";
-import { topFolders } from "../../base/compile.mjs";
 
 const root = fileURLToPath(new URL("../../..", import.meta.url));
 
@@ -14,7 +13,7 @@ const root = fileURLToPath(new URL("../../..", import.meta.url));
 function copyCheckout() {
   const checkout = mkdtempSync(join(tmpdir(), "adrift-watch-"));
   onTestFinished(() => rmSync(checkout, { recursive: true, force: true, maxRetries: 5 }));
-  for (const part of [...topFolders, "bin", "package.json", "tsconfig.json"]) {
+  for (const part of ["device", "hardware", "sim", "controller", "bin", "package.json", "tsconfig.json"]) {
     cpSync(join(root, part), join(checkout, part), { recursive: true });
   }
   mkdirSync(join(checkout, "node_modules"));

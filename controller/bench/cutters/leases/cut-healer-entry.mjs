@@ -1,5 +1,5 @@
 // The entry point of the cut healer process.
-import { importSource } from "../../../base/compile.mjs";
+import { importSource } from "../../../base/import-source.mjs";
 
 // Ctrl-C or a closed terminal ends the controller. The cut healer ignores these signals, because it must heal afterwards.
 for (const signal of ["SIGINT", "SIGHUP", "SIGTERM"]) process.on(signal, () => undefined);

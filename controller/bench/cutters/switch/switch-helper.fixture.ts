@@ -27,7 +27,7 @@ export class Helper {
   lastTookMs = 0;
 
   constructor(namespace: string) {
-    const command = [process.execPath, "--import", "tsx", fileURLToPath(import.meta.url), "serve"];
+    const command = [process.execPath, fileURLToPath(import.meta.url), "serve"];
     this.#child = spawn("ip", ["netns", "exec", namespace, ...command], {
       stdio: ["ignore", "inherit", "inherit", "ipc"],
       env: { ...process.env, NODE_OPTIONS: "" },

@@ -28,7 +28,7 @@ test.skipIf(lacks("root", "unshare", "ip", "ssh")).each([
   ["has eth0 192.168.7.11/24; board", /^warning: eth0 .* has a board's address$/],
   ["has eth0 192.168.7.1/24; has vpn 10.0.0.1/24; ip route add 192.168.7.0/25 dev vpn", /^wrong: .* bypasses eth0/],
 ])("given a machine with `%s`, then the findings are %s", async (setup, expected) => {
-  const node = [process.execPath, "--import", "tsx", "--input-type", "module", "--eval", probe];
+  const node = [process.execPath, "--input-type", "module", "--eval", probe];
   const script = `${functions}; ${setup}; exec "$@"`;
   const { stdout } = await promisify(execFile)("unshare", ["--net", "sh", "-ec", script, "sh", ...node]);
   expect(stdout.trim()).toMatch(expected);

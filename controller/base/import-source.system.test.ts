@@ -1,10 +1,9 @@
 import { spawnSync } from "node:child_process";
-import { cpSync, mkdirSync, renameSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { beforeEach, describe, expect, test } from "vitest";
 import { temporaryFolder } from "../../test/folders.fixture.ts";
-import { topFolders } from "./compile.mjs";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
 
@@ -18,18 +17,10 @@ describe("given a checkout whose command prints a word from another module", () 
   beforeEach(() => {
     folder = temporaryFolder();
     checkout = join(folder, "checkout");
-    for (const made of [...topFolders, "controller/cli", "node_modules"])
-      mkdirSync(join(checkout, made), { recursive: true });
-    for (const file of [
-      "bin",
-      "controller/base/compile.mjs",
-      "device/board/disk/while-busy.mjs",
-      "package.json",
-      "tsconfig.json",
-    ]) {
+    for (const made of ["device", "controller/cli"]) mkdirSync(join(checkout, made), { recursive: true });
+    for (const file of ["bin", "controller/base/import-source.mjs", "package.json"]) {
       cpSync(join(root, file), join(checkout, file), { recursive: true });
     }
-    symlinkSync(join(root, "node_modules/esbuild"), join(checkout, "node_modules/esbuild"), "junction");
     const main = 'import { word } from "../../device/word.ts";\nprocess.stdout.write(word);\n';
     writeFileSync(join(checkout, "controller/cli/main.ts"), main);
     writeWord('export const word: string = "one";');
@@ -43,8 +34,6 @@ describe("given a checkout whose command prints a word from another module", () 
 
   test.each([
     ["18.20.4", 64],
-    ["20.19.0", 64],
-    ["24.11.0", 64],
     ["25.9.0", 64],
     ["26.0.0", 0],
     ["27.0.0", 0],
@@ -59,9 +48,10 @@ describe("given a checkout whose command prints a word from another module", () 
     expect(adrift().status).toBe(70);
   });
 
-  test("when nothing changes, then the next command does not load the compiler", () => {
-    rmSync(join(checkout, "node_modules/esbuild"));
-    expect(adrift().stdout).toBe("one");
+  test("when the cache cannot be written, then the command still runs", () => {
+    rmSync(join(checkout, "node_modules"), { recursive: true });
+    writeFileSync(join(checkout, "node_modules"), "");
+    expect(adrift()).toMatchObject({ status: 0, stdout: "one", stderr: "" });
   });
 
   test("when the checkout is moved, then its modules find their files in the new place", () => {
@@ -74,6 +64,6 @@ describe("given a checkout whose command prints a word from another module", () 
 
   test("when the module gets a syntax error, then the command shows its line, and runs no old code", () => {
     writeWord("\nexport const word = ;");
-    expect(adrift()).toMatchObject({ status: 70, stdout: "", stderr: expect.stringContaining("device/word.ts:2:") });
+    expect(adrift()).toMatchObject({ status: 70, stdout: "", stderr: expect.stringContaining("device/word.ts:2") });
   });
 });
