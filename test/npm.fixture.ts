@@ -2,7 +2,7 @@
 
 import { cpSync, existsSync, mkdirSync, readdirSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import spawn from "cross-spawn";
+import { spawnSync } from "cross-spawn";
 import { builtPackage } from "../controller/base/command.fixture.ts";
 
 const root = join(import.meta.dirname, "..");
@@ -44,7 +44,7 @@ export function install(project: string, ...args: readonly string[]): void {
 
 /** Runs a program and returns its standard output. If it fails, the error contains all output. */
 export function runIn(cwd: string, command: string, options: readonly string[]): string {
-  const { error, status, stdout, stderr } = spawn.sync(command, options, { cwd, env: userEnv, encoding: "utf8" });
+  const { error, status, stdout, stderr } = spawnSync(command, options, { cwd, env: userEnv, encoding: "utf8" });
   if (status !== 0) throw new Error(`${command} ${options.join(" ")} failed:\n${stdout}${stderr}`, { cause: error });
   return stdout;
 }
