@@ -5,8 +5,3 @@
 
 /** Part of the refusal of a query whose node may be read only with a password. */
 export const needsPassword = "may be read only with a password";
-
-/** Part of the refusal of a call to a machine that the board lacks. */
-export function noMachine(name: string): string {
-  return `no machine "${name}"`;
-}

@@ -97,3 +97,11 @@ export function withMachine(create: (monotonicUs: () => number, review?: Review)
 export function unprotected(laws: Laws): Laws {
   return { ...laws, rules: () => ({ ...laws.rules(), mayOverwrite: () => true }) };
 }
+
+/** Laws under which no leader draws an identity while `applies` holds. The disks then have the data of a release before identities. */
+export function withoutIdentity(laws: Laws, applies: () => boolean = () => true): Laws {
+  const { memberRules } = laws;
+  const needsIdentity: typeof memberRules.needsIdentity = (founding) =>
+    !applies() && memberRules.needsIdentity(founding);
+  return { ...laws, memberRules: { ...memberRules, needsIdentity } };
+}

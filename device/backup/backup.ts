@@ -45,8 +45,8 @@ export type NewCluster = {
   readonly cluster: string;
   /** See `restoreRules.identityOf`. */
   readonly founding: string;
-  /** What it replaces. Left out if an initial member runs a release that cannot store that. */
-  readonly lineage?: Lineage | undefined;
+  /** What it replaces. */
+  readonly lineage: Lineage;
   /** The entry of its first snapshot: see `restoreRules.firstIndex`. */
   readonly index: LogIndex;
   readonly term: Term;

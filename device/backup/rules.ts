@@ -45,7 +45,7 @@ export const restoreRules = {
     return one.lastTerm - other.lastTerm || one.lastIndex - other.lastIndex;
   },
 
-  /** Releases up to 0.4.0 report no `lastTerm`. A board's current term is an upper bound for it. */
+  /** Without `lastTerm`, a board's current term is an upper bound for it. */
   mayHaveBetterLog({ term, lastTerm = term, lastIndex }: RunningBoard, best: LogEnd): boolean {
     return restoreRules.compareLogs({ lastTerm, lastIndex }, best) > 0;
   },

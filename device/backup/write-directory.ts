@@ -38,7 +38,7 @@ export function* writeDirectory(
     hardState: { term, votedFor: null },
     lastIndex: index,
     lastTerm: term,
-    founding: { id: founding, ...(lineage && { lineage }) },
+    founding: { id: founding, lineage },
   };
   const label = Math.max(labelOf(state), formatOfIdentity(header.founding));
   yield* wait((done) => log.replace(segmentFile(1), encodeNewSegment(header, 1), done));

@@ -114,7 +114,6 @@ export class BoardRuntime {
         commitMeasured: metrics.observeCommit,
         warn: (message, details) => log.warn(details, message),
         unreachable: (name, reason) => log.warn({ broker: name, reason }, "a broker cannot be reached"),
-        outdated: (peer, reason) => log.warn({ peer, reason }, "another board needs an update"),
         stopped(reason) {
           lights.signalFailure();
           stopped(reason);

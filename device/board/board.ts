@@ -68,8 +68,6 @@ export type BoardHandlers = {
   recorded(happening: Happening): void;
   commitMeasured(us: number): void;
   unreachable(broker: string, reason: string): void;
-  /** Another board's version cannot do what this one needs from it. */
-  outdated(board: string, reason: string): void;
   /** The board or a gateway has a warning for the operator. */
   readonly warn: GatewayHost["warn"];
   /** An invariant was violated or the disk failed: the process must exit. */
@@ -123,7 +121,6 @@ export class Board {
       nowMs: () => performance.now(),
       status: () => this.status,
       guard: () => this.#replica.guard,
-      formatInUse: () => this.#replica.formats?.inUse() ?? 1,
       handlers: {
         peer: (messages, stamp) => this.#turn.input(() => this.#receive(messages, stamp)),
         stamp: (board, stamp) => this.#turn.input(() => this.#replica.stampReported(board, stamp)),
@@ -139,7 +136,6 @@ export class Board {
         connection: (broker, up) => this.record({ kind: "connection", broker, up }),
         time: (...given) => time.fromBroker(...given),
         failed: handlers.unreachable,
-        outdated: handlers.outdated,
         otherReplication: (peer, reason) => handlers.warn("another board uses another replication", { peer, reason }),
       },
     });
@@ -280,7 +276,7 @@ export class Board {
     this.#settle();
   }
 
-  #receive(messages: readonly PeerMessage[], stamp: Stamp | null): void {
+  #receive(messages: readonly PeerMessage[], stamp: Stamp): void {
     for (const message of messages) this.#replica.receive(message, stamp);
   }
 
@@ -310,7 +306,6 @@ export class Board {
 
   #onStranger(peer: string): void {
     const { configuration, handlers } = this.#settings;
-    if (this.#links.olderBoards.reportIfUnstamped(peer)) return;
     const reason = `${peer} and ${configuration.board} belong to separately bootstrapped clusters named ${configuration.cluster}, so they exchange no messages. Keep both data directories, since each may be the only copy of its cluster's data. "adrift status" shows what to do.`;
     handlers.warn("another board belongs to another cluster", { peer, reason });
   }

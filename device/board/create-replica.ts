@@ -46,8 +46,6 @@ export function createReplica(parts: ReplicaParts): Replica {
         driver.leaderChanged();
       },
       forwardReply: (reply) => driver.reply(reply),
-      whyNotApplicable: (command, members) => links.olderBoards.whyNotApplicable(command, members),
-      formatOf: (board) => links.olderBoards.formatOf(board),
     },
     // Different in each boot, so that late replies to an earlier boot match no request.
     random: createRandom(randomBytes(16).toString("hex")),

@@ -16,7 +16,7 @@ export type StatusPublisherSettings = {
   readonly options: ReplicaOptions;
   readonly keysExpireAtMs: number | null;
   readonly replica: Replica;
-  readonly links: Pick<Links, "twins" | "olderBoards" | "publishStatus">;
+  readonly links: Pick<Links, "twins" | "publishStatus">;
   readonly gateways: Pick<Gateways, "status">;
   readonly clock: Pick<BoardClock, "monotonicUs">;
   readonly carrier: () => boolean | null;
@@ -54,7 +54,6 @@ export class StatusPublisher {
     const { founding, guard } = replica;
     const strangers = [...(guard?.strangers ?? [])];
     const { copies } = links.twins;
-    const tooOld = links.olderBoards.tooOld(strangers);
     return {
       ...replica.status,
       lastTerm: replica.raft?.lastTerm ?? 0,
@@ -65,7 +64,6 @@ export class StatusPublisher {
       ...(strangers.length === 0 ? {} : { strangers }),
       boards: this.#settings.configuration.boards.map(({ name }) => name),
       ...replica.waiting,
-      ...(tooOld.length === 0 ? {} : { tooOld }),
       ...gateways.status,
       ...(copies === null ? {} : { copies }),
       ...this.#electionTimer.status(replica.raft?.timeoutAt, clock.monotonicUs()),

@@ -22,8 +22,6 @@ export type Attempts<Sent> = {
   retryDelayUs: number;
   /** Whether a `retry` outcome has already brought the next attempt forward. */
   isEarly: boolean;
-  /** The error of the last `retry` outcome that only an operator can resolve. */
-  obstacle?: string;
 };
 
 /** The minimum time between two attempts, even with frequent changes of the leader. */

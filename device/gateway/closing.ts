@@ -34,7 +34,6 @@ export const closingTexts = {
     "This board has no leader, or is behind it",
     "Give the client the addresses of all boards, and check that a majority is running.",
   ],
-  outdated: ["A member may be too old for this service", "Start all members, and update the older ones."],
   leaderChanged: ["The service's leader has changed, or the link to it was lost", reconnect],
   missedChanges: ["This board has missed changes, or the outcome of a write", reconnect],
   sessionEnded: [

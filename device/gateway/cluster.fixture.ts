@@ -1,5 +1,6 @@
 /** Three boards with gateways in virtual time: one log without consensus, and cables that a test can cut. */
 
+import { objectOr } from "../json.ts";
 import { createMachineHost, type MachineHost } from "../machine/host.ts";
 import { encodeCommand, type LogCommand } from "../machine/log-command.ts";
 import type { Machine } from "../machine/machine.ts";
@@ -31,6 +32,8 @@ export abstract class GatewayCluster<Board extends GatewayBoard, Client extends 
   stepsPerTurn = Number.POSITIVE_INFINITY;
   /** Sees each request to the cluster, and returns `false` to lose it. */
   intercept: (request: Request) => boolean = () => true;
+  /** The fields that commands lose on their way into the log. It then has what an earlier format stored. */
+  omittedFields: readonly string[] = [];
   /** Called before each turn of any board, and before each append. */
   onTurn: () => void = () => undefined;
   readonly log: string[] = [];
@@ -116,9 +119,18 @@ export abstract class GatewayCluster<Board extends GatewayBoard, Client extends 
       to?.gateway.message?.(board.name, message, this.nowUs);
     }
     for (const request of requests.filter(this.intercept)) {
-      gateway.reply({ client: request.client, request: request.request, outcome: this.handle(request) }, this.nowUs);
+      gateway.reply(
+        { client: request.client, request: request.request, outcome: this.handle(this.#reduced(request)) },
+        this.nowUs,
+      );
     }
     return requests.length + messages.length > 0;
+  }
+
+  #reduced(request: Request): Request {
+    if (request.type !== "command" || this.omittedFields.length === 0) return request;
+    const kept = Object.entries(objectOr(request.command)).filter(([name]) => !this.omittedFields.includes(name));
+    return { ...request, command: Object.fromEntries(kept) };
   }
 
   /** The parts of a board's host that are the same for all protocols. */

@@ -138,10 +138,6 @@ export type GatewayHost = {
   readonly board: string;
   /** This board's current state machine of that name; `undefined` while its disk is being read. */
   readonly machine: (name: string) => Machine | undefined;
-  /** Why the leader would accept no command for a machine now, or not this one: a member needs an update. Otherwise `null`. */
-  readonly whyNotUsable?: (machine: string, command?: Json) => string | null;
-  /** The newest format that all members read: see `Machine.formatOf`. Absent if they all have this version. */
-  readonly membersFormat?: () => number;
   /** The id of the cluster; `null` until this board has stored it. */
   readonly founding?: () => string | null;
   /** The boards that an operator has removed. Clients must not be sent to them. */

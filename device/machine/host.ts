@@ -8,7 +8,6 @@
  * each item of the session table and of each machine, such as `["kv",{"key":"x","version":12,"value":1}]`.
  */
 
-import { noMachine } from "../error-marks.ts";
 import { isCount, isList, type Json, type JsonObject, listOr, objectOr, parseJson, toAsciiJson } from "../json.ts";
 import { checkFence, refusedByFence } from "./fence.ts";
 import { acceptingFormat1 } from "./format-1.ts";
@@ -169,7 +168,7 @@ export function createMachineHost(options: MachineHostOptions): MachineHost {
   }
 
   function unknownMachine(name: string): MachineResult {
-    return { ok: false, error: `There is ${noMachine(name)} here, only ${names.join(", ")}.` };
+    return { ok: false, error: `There is no machine "${name}" here, only ${names.join(", ")}.` };
   }
 
   const host: MachineHost & { machines: HostState["machines"] } = {

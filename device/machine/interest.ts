@@ -15,7 +15,7 @@ export function concernsAllGateways(command: Command): boolean {
   );
 }
 
-/** The machines in a query's field `watches`; `null` without it. The reports of earlier releases stand for all. */
+/** The machines in a query's field `watches`; `null` without it. A report of activity without it stands for all. */
 export function watchedBy(query: Json): readonly string[] | null {
   const { op, watches } = objectOr(query);
   if (watches === undefined) return op === "active" ? watchable : null;

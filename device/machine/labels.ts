@@ -34,7 +34,7 @@ export const contentLabels = {
 } as const;
 
 /** The format of a command; 1 for all before format 3. */
-export function formatOf(machine: string, command: Json): number {
+function formatOf(machine: string, command: Json): number {
   return Math.max(firstFormatOf(machine), machines.get(machine)?.formatOf?.(command) ?? 1);
 }
 

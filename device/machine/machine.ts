@@ -55,7 +55,7 @@ export interface Machine {
 
   /**
    * The format of a command that the machine's first version would refuse or apply differently; otherwise any lower
-   * number. Independent of the state. Such a command raises the label of the data folder, and waits for all members' updates.
+   * number. Independent of the state. Such a command raises the label of the data folder.
    */
   formatOf?(command: Json): number;
 
@@ -115,6 +115,4 @@ export interface Upkeep {
 export type LeaderView = {
   /** The least time since an applied entry took effect, whatever the wall clocks show. */
   readonly ageMs: (index: number) => number;
-  /** The newest format that all members read: see `Machine.formatOf`. */
-  readonly membersFormat: number;
 };

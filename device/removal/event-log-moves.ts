@@ -12,8 +12,6 @@ import {
 } from "../machine/topics/index.ts";
 import { allPartitions, completeReplicas, type Metadata, namesOf, type PartitionPlace } from "./event-log-copies.ts";
 
-export { drainFormat } from "../machine/topics/index.ts";
-
 /** The reassignment of one partition. */
 export type Move = {
   readonly topic: string;

@@ -14,7 +14,6 @@ export { inheritanceOf, onlyCopiesOf } from "./event-log-inheritance.ts";
 export {
   cancelDrain,
   type DrainCall,
-  drainFormat,
   drainingBoards,
   type Move,
   movesUnderWay,

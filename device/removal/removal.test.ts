@@ -21,7 +21,6 @@ function stateOf(topics, down: readonly string[] = [], left: readonly string[] =
     members: without(left),
     up: without([...down, ...left]),
     joining: [],
-    outdated: [],
   };
 }
 
@@ -70,16 +69,6 @@ test("of a dead and a running board, the dead one leaves first, and the plan nam
   expect([topicsIn(plan.losses), topicsIn(plan.moves), plan.obstacle]).toEqual([["lost"], ["shared"], null]);
   apply(nextRemovalStep(state, plan).call.command);
   expect(nextRemovalStep(state, plan)).toEqual({ kind: "leave", boards: ["a"] });
-});
-
-test("a board of an earlier release that returns during its removal must be updated first", () => {
-  const { topics } = metadataWith({ t: [1, 2, 3] });
-  const plan = planRemoval({ ...stateOf(topics, ["a"]), outdated: ["a"] }, ["a"]);
-  expect(plan.obstacle).toBeNull();
-  expect(nextRemovalStep({ ...stateOf(topics), outdated: ["a"] }, plan)).toEqual({
-    kind: "refuse",
-    obstacle: { kind: "outdated", boards: ["a"] },
-  });
 });
 
 test("a removal is refused if the only possible successor is down", () => {

@@ -22,8 +22,6 @@ export type RemovalState = ClusterState & {
   readonly members: readonly string[];
   /** The learners that get a vote with the next membership change. */
   readonly joining: readonly string[];
-  /** The members that are not known to read `drainFormat`. */
-  readonly outdated: readonly string[];
 };
 
 /** What the operator confirms. */
@@ -41,7 +39,7 @@ export type RemovalPlan = {
 /** Why a removal cannot go on now. */
 export type RemovalObstacle =
   | { readonly kind: "noMajority"; readonly voters: readonly string[]; readonly down: readonly string[] }
-  | { readonly kind: "joiningButDown" | "outdated"; readonly boards: readonly string[] }
+  | { readonly kind: "joiningButDown"; readonly boards: readonly string[] }
   | { readonly kind: "blocked"; readonly moves: readonly Move[] }
   | { readonly kind: "unplannedLoss"; readonly partitions: readonly Copies[] };
 
@@ -77,7 +75,7 @@ export function nextRemovalStep(state: RemovalState, plan: Confirmed, rules: Rem
   const obstacle = obstacleOf(state, plan, moves, rules);
   if (obstacle !== null) return { kind: "refuse", obstacle };
   if (leaving.length === 0) return lastStep(state, plan);
-  const call = state.outdated.length === 0 ? startDrain(topics, leaving) : null;
+  const call = startDrain(topics, leaving);
   if (call !== null) return { kind: "drain", call };
   // Partitions stop waiting for a dead board only when it has left.
   const ready = rules.mayLeaveRaft(moves.length) ? leaving : leaving.filter((board) => dead.includes(board));
@@ -102,7 +100,7 @@ function awaitedMoves(state: RemovalState, { boards, losses }: Confirmed, dead: 
 
 function obstacleOf(
   state: RemovalState,
-  { boards, dead, losses }: Confirmed,
+  { boards, losses }: Confirmed,
   moves: readonly Move[],
   rules: RemovalRules,
 ): RemovalObstacle | null {
@@ -113,8 +111,6 @@ function obstacleOf(
   if (stuck.length > 0) return { kind: "joiningButDown", boards: stuck };
   const partitions = canGo(state, boards.filter(isDown), rules).onlyCopies.filter((each) => !isAmong(losses, each));
   if (partitions.length > 0) return { kind: "unplannedLoss", partitions };
-  const outdated = state.outdated.filter((board) => !dead.includes(board) || !isDown(board));
-  if (moves.length > 0 && outdated.length > 0) return { kind: "outdated", boards: outdated };
   const blocked = moves.filter(({ blockedBy }) => blockedBy !== null);
   return blocked.length > 0 ? { kind: "blocked", moves: blocked } : null;
 }

@@ -75,7 +75,7 @@ test.each([
   ["a board's own write", "tree", {}, { watches: [] }, -2, ["pi-2"]],
   ["a watched machine", "tree", {}, { watches: ["tree"] }, 0, ["pi-3"]],
   ["another machine", "cache", {}, { watches: ["tree"] }, 0, []],
-  ["a board of an earlier release", "cache", {}, {}, 0, ["pi-3"]],
+  ["a report that names no watches", "cache", {}, {}, 0, ["pi-3"]],
   ["the end of a session", "tree", { op: "close" }, { watches: [] }, 0, ["pi-2", "pi-3"]],
   ["the cache's election", "tree", { path: "/zookeeper/cache-leader-" }, { watches: [] }, 0, ["pi-2", "pi-3"]],
   ["the event log's metadata", "topics", {}, { watches: [] }, 0, ["pi-2", "pi-3"]],

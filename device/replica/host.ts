@@ -1,9 +1,9 @@
 /** The interfaces between a replica and its host, which is a simulated or a real board. */
 
 import type { Applied } from "../machine/host.ts";
-import type { Configuration, Entry, MemberId, RaftEvent, Save, Snapshot } from "../raft/index.ts";
+import type { Entry, MemberId, RaftEvent, Save, Snapshot } from "../raft/index.ts";
 import type { Damage, TornTail } from "../storage/index.ts";
-import type { PeerMessage, Reply, Request } from "../transport/protocol.ts";
+import type { PeerMessage, Reply } from "../transport/protocol.ts";
 import type { BoardId } from "./identity.ts";
 
 /** A monotonic clock for timeouts and a wall clock for the cluster's time. */
@@ -28,10 +28,6 @@ export type Wire = {
   publishStatus(status: Status): void;
   /** Receives the replies to the requests that this board passed to `Replica.forward`. Left out: it has no such client. */
   forwardReply?(reply: Reply): void;
-  /** Why one of these members could not apply a command; otherwise `null`. Left out: all boards run this version. */
-  whyNotApplicable?(command: Extract<Request, { readonly type: "command" }>, members: Configuration): string | null;
-  /** The newest format that another board reads; `undefined` until it reports that. Left out: all run this version. */
-  formatOf?(board: BoardId): number | undefined;
 };
 
 /** A board's current state in the cluster. */

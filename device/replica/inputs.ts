@@ -19,20 +19,20 @@ export function onWake({ settings, raft, joining, upkeep, guard }: Running): voi
 }
 
 /** A message with its sender's stamp: see `Replica.receive`. */
-type Stamped = { readonly message: PeerMessage; readonly stamp: Stamp | null };
+type Stamped = { readonly message: PeerMessage; readonly stamp: Stamp };
 
 /** Checks the data directory of a message's sender, and then handles the message. */
 export function onStampedMessage(running: Running, { message, stamp }: Stamped): void {
   const { raft, guard } = running;
   // Two restored boards would otherwise answer each other's notices for ever.
   if (message.type === "wentBack") {
-    if (stamp !== null) guard.wentBack(message, stamp);
+    guard.wentBack(message, stamp);
     return;
   }
   if (!guard.admits(message, stamp)) return;
   const isFromOwnLeader = "term" in message && isFromLeader(message) && message.term >= raft.term;
-  if (isFromOwnLeader && message.to === raft.id && !guard.doubts.exist) guard.identity.follow(stamp?.founding ?? null);
-  onMessage(running, message, stamp?.life);
+  if (isFromOwnLeader && message.to === raft.id && !guard.doubts.exist) guard.identity.follow(stamp.founding);
+  onMessage(running, message, stamp.life);
 }
 
 /** Passes a message from another board to the part that handles it. `life`: that of the sender's stamp. */

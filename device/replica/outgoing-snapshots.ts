@@ -1,17 +1,14 @@
 /** The snapshots that a leader is sending to followers, each with the state at the start of its transfer. */
 
 import type { MachineHost, StatePart } from "../machine/host.ts";
-import type { LogIndex, MemberId, PartToSend, Raft } from "../raft/index.ts";
-import type { PlacedPart } from "../transport/protocol.ts";
+import type { LogIndex, MemberId, PartToSend, Raft, SnapshotPart } from "../raft/index.ts";
 
 /** One transfer. Only the parts that may be resent are kept in memory, never the whole state. */
 type Outgoing = {
   readonly index: LogIndex;
   readonly parts: Iterator<StatePart, void>;
-  readonly kept: (StatePart & { readonly offset: number })[];
+  readonly kept: StatePart[];
   firstKept: number;
-  /** The size of all parts that were taken from `parts`. */
-  takenBytes: number;
 };
 
 /** Adds the data to the snapshot parts that the core sends. */
@@ -36,12 +33,12 @@ export class OutgoingSnapshots {
   }
 
   /** Returns the complete message, or `null` if the snapshot has no such part. Part 0 takes a new snapshot. */
-  complete(message: PartToSend): PlacedPart | null {
+  complete(message: PartToSend): SnapshotPart | null {
     const { to, snapshotIndex, part } = message;
     let outgoing = this.#byMember.get(to);
     if (outgoing?.index !== snapshotIndex || part < outgoing.firstKept) {
       const parts = this.#machines.snapshot(this.#partBytes);
-      outgoing = { index: snapshotIndex, parts, kept: [], firstKept: 0, takenBytes: 0 };
+      outgoing = { index: snapshotIndex, parts, kept: [], firstKept: 0 };
       this.#byMember.set(to, outgoing);
     }
     const { parts, kept } = outgoing;
@@ -49,16 +46,14 @@ export class OutgoingSnapshots {
     while (state === undefined) {
       const next = parts.next();
       if (next.done) return null;
-      kept.push({ ...next.value, offset: outgoing.takenBytes });
-      outgoing.takenBytes += next.value.data.length;
+      kept.push(next.value);
       if (kept.length > this.#partsKept) {
         kept.shift();
         outgoing.firstKept += 1;
       }
       state = kept[part - outgoing.firstKept];
     }
-    // The size is known only at the end. A board of format 1 would install a first part that reaches `size`.
-    return state.isLast && part > 0 ? { ...message, ...state, size: outgoing.takenBytes } : { ...message, ...state };
+    return { ...message, ...state };
   }
 
   /** Discards snapshots whose transfer has ended. */

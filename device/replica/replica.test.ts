@@ -30,17 +30,7 @@ test("given a board that still reads its disk, then it shows nothing and ignores
   replica.receive(heartbeat);
   replica.request({ type: "register", client: "alice", request: 1 }, 0);
   replica.wake();
-  for (const part of [
-    "raft",
-    "machines",
-    "guard",
-    "whyNotServing",
-    "formats",
-    "founding",
-    "quota",
-    "handover",
-    "pending",
-  ])
+  for (const part of ["raft", "machines", "guard", "whyNotServing", "founding", "quota", "handover", "pending"])
     expect(replica[part], part).toBeNull();
   expect([sent, replies, replica.waiting, replica.nextWakeUs(), replica.cluster.voters]).toEqual([
     [],
@@ -54,7 +44,6 @@ test("given a board that still reads its disk, then it shows nothing and ignores
   const nothing = {
     leader: null,
     founding: null,
-    membersFormat: 1,
     hasJoined: false,
     members: [],
     removedBoards: [],
@@ -159,18 +148,4 @@ test.each([
   const { events } = startBoard("pi-1", threeBoards, disk);
   expect(events.map(({ type }) => type)).toEqual([...before, "stopped"]);
   expect([events.at(-1).reason, disk.files]).toEqual([expect.stringMatching(reason), files]);
-});
-
-test.each([
-  [{ "pi-2": 8, "pi-3": 7, "pi-9": 1 }, 7],
-  [{ "pi-2": 3, "pi-3": 8 }, 3],
-  [{ "pi-2": 8, "pi-3": 8 }, 8],
-])("given boards that report the formats %j, then the other members have format %i in common", (formats, common) => {
-  const { replica } = startOneOfThree({}, { wire: { formatOf: (board) => formats[board] } });
-  expect(viewOf(replica).membersFormat).toBe(common);
-});
-
-test("given a member that has reported no format, then it counts as reading the one in use", () => {
-  const { replica } = startOneOfThree({}, { wire: { formatOf: (board) => (board === "pi-2" ? 8 : undefined) } });
-  expect(replica.formats.common()).toBe(replica.formats.inUse());
 });

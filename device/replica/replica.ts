@@ -23,7 +23,6 @@ import type { ReplicaEvent, Status, Via, Wire } from "./host.ts";
 import { type BoardId, createIncarnation } from "./identity.ts";
 import { IncomingSnapshot } from "./incoming-snapshot.ts";
 import { onBoardGone, onForward, onMessage, onStampedMessage, onWake } from "./inputs.ts";
-import type { MemberFormats } from "./member-formats.ts";
 import { promoteLearners } from "./members.ts";
 import { open } from "./opening.ts";
 import type { Quota } from "./quota.ts";
@@ -145,11 +144,6 @@ export class Replica {
     return this.#running?.guard.whyNotServing ?? null;
   }
 
-  /** The formats that the cluster may use; `null` until the disk is open. */
-  get formats(): MemberFormats | null {
-    return this.#running?.formats ?? null;
-  }
-
   /** The id of the cluster; `null` until it is settled and on this disk. */
   get founding(): string | null {
     return settledIdOf(this.#running?.storage.founding ?? null);
@@ -235,17 +229,17 @@ export class Replica {
     this.#input(onWake, null);
   }
 
-  /** Handles a message from another board. An earlier release has the stamp `null`. Without any, the sender is trusted. */
-  receive(message: PeerMessage, stamp?: Stamp | null): void {
+  /** Handles a message from another board. Without a stamp, the sender is trusted. */
+  receive(message: PeerMessage, stamp?: Stamp): void {
     if (this.#damaged !== null) this.#damaged.receive(message);
     else if (stamp === undefined) this.#input(onMessage, message);
     else this.#input(onStampedMessage, { message, stamp });
   }
 
   /** Handles the stamp in a board's status, which also the boards get that exchange no messages with it. */
-  stampReported(board: BoardId, stamp: Stamp | null): void {
+  stampReported(board: BoardId, stamp: Stamp): void {
     if (this.#running !== null) this.#input(({ guard }) => guard.check(board, stamp), null);
-    else if (stamp !== null) this.stampOverheard(board, stamp);
+    else this.stampOverheard(board, stamp);
   }
 
   /** Handles the stamp in a retained status, or in that of an unlisted board. It counts only for successors and removals. */

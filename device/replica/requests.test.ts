@@ -96,13 +96,6 @@ test.each([
   expect(replica.pending?.requests).toBe(0);
 });
 
-test("given a member that could not apply a command, then it is not logged, and the answer is not final", () => {
-  const { replica, replies } = elect(startOneOfThree({}, { wire: { whyNotApplicable: () => "pi-3 is too old" } }));
-  replica.request(writing, 0);
-  expect(replies).toMatchObject([{ outcome: { kind: "retry", error: "pi-3 is too old" } }]);
-  expect(replica.status.lastIndex).toBe(1);
-});
-
 test.each([writing, reading])(
   "given copies of a pending $type, when the leader is deposed, then only the last route gets a reply",
   (request) => {

@@ -6,7 +6,7 @@ import type { Entry, LogIndex, Raft, ReadResult } from "../raft/index.ts";
 import type { Administration, Outcome, Reply, Request } from "../transport/protocol.ts";
 import type { DirectoryGuard } from "./data-directory/directory-guard.ts";
 import type { Handover } from "./handover.ts";
-import type { Via, Wire } from "./host.ts";
+import type { Via } from "./host.ts";
 import { setMembers } from "./members.ts";
 import { PendingRequests } from "./pending.ts";
 import type { Quota } from "./quota.ts";
@@ -20,7 +20,6 @@ export type RequestsSettings = {
   readonly quota: Quota;
   readonly handover: Pick<Handover, "isRunning" | "chosen">;
   readonly guard: Pick<DirectoryGuard, "whyNotServing">;
-  readonly wire: Pick<Wire, "whyNotApplicable">;
   readonly reply: (via: Via, reply: Reply) => void;
   readonly onProposed: (request: Request, via: Via, index: LogIndex) => void;
   /** The wall clock in milliseconds, which a leader writes into the log. */
@@ -64,10 +63,7 @@ export class Requests {
         return;
       case "command": {
         const wrong = machines.check(request.machine, request.command);
-        const obstacle = this.#settings.wire.whyNotApplicable?.(request, raft.configuration) ?? null;
         if (wrong !== null) this.#answer(request, via, { kind: "refused", error: wrong });
-        // Not a refusal, which is final: an earlier copy of the request may be in the log.
-        else if (obstacle !== null) this.#retry(request, via, obstacle);
         else this.#propose(request, via, entryOf(request, this.#settings.wallMs()));
         return;
       }

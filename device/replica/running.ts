@@ -14,7 +14,6 @@ import { Forwarding, isForwarded } from "./forwarding.ts";
 import { Handover } from "./handover.ts";
 import type { BoardId } from "./identity.ts";
 import { Joining } from "./joining.ts";
-import { type MemberFormats, memberFormatsOf } from "./member-formats.ts";
 import { OutgoingSnapshots } from "./outgoing-snapshots.ts";
 import { Quota } from "./quota.ts";
 import { Requests } from "./requests.ts";
@@ -28,7 +27,6 @@ export type Running = {
   readonly storage: Storage;
   readonly boot: BootRecord;
   readonly guard: DirectoryGuard;
-  readonly formats: MemberFormats;
   readonly requests: Requests;
   readonly quota: Quota;
   readonly compaction: Compaction;
@@ -67,16 +65,14 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     now: clock.monotonicUs(),
     rules,
   });
-  const formats = memberFormatsOf(raft, storage, machines, settings);
   const upkeep = new Upkeep({
     raft,
     machines,
     clock,
-    membersFormat: formats.common,
     rules: settings.upkeepRules,
     onActive: (session, silentUs) => settings.observer.sessionActive?.(session, silentUs),
   });
-  const guard = new DirectoryGuard(raft, opened, formats, settings);
+  const guard = new DirectoryGuard(raft, opened, settings);
   const quota = new Quota(raft, machines, options, reportedQuotas);
   const forwarding = new Forwarding(raft, settings);
   const handover = new Handover(raft, machines, settings);
@@ -87,7 +83,6 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     machines,
     quota,
     guard,
-    wire,
     reply: (via, reply) => {
       if (isForwarded(via)) commitNotices.replied(via);
       forwarding.reply(via, reply);
@@ -118,7 +113,6 @@ export function assemble(settings: ReplicaSettings, opened: Opened): Running {
     storage,
     boot,
     guard,
-    formats,
     requests,
     quota,
     compaction,

@@ -34,7 +34,6 @@ function leader(rules = upkeepRules) {
     raft,
     machines,
     clock: { monotonicUs: () => nowUs, wallMs: () => nowUs / 1_000 },
-    membersFormat: () => Infinity,
     rules,
     onActive,
   });

@@ -46,7 +46,6 @@ export type UpkeepSettings = {
   readonly raft: Pick<Raft, "role" | "term" | "commitIndex" | "termAt" | "propose">;
   readonly machines: MachineHost;
   readonly clock: Clock;
-  readonly membersFormat: () => number;
   readonly rules: UpkeepRules;
   /** Called when the leader counts the silence of a session anew, and how long it was silent by then. */
   readonly onActive?: (session: number, silentUs: number) => void;
@@ -88,14 +87,11 @@ export class Upkeep {
   wake(nowUs: number): void {
     if (nowUs < this.nextAtUs) return;
     this.#nextAtUs = nowUs + everyUs;
-    const { raft, machines, clock, membersFormat } = this.#settings;
+    const { raft, machines, clock } = this.#settings;
     // Only then does the state contain all that earlier leaders have committed.
     if (raft.termAt(raft.commitIndex) !== raft.term) return;
     this.#startOverInNewTerm();
-    const leader: LeaderView = {
-      ageMs: (index) => this.#ages.ageMs(index, nowUs),
-      membersFormat: membersFormat(),
-    };
+    const leader: LeaderView = { ageMs: (index) => this.#ages.ageMs(index, nowUs) };
     for (const { name, upkeep } of machines.machines.values()) {
       if (upkeep === undefined) continue;
       const timeMs = clock.wallMs();

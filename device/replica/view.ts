@@ -15,7 +15,6 @@ export function consensusViewOf(replica: () => Replica | null) {
     requestHandover: (board: string, token: number, reached: readonly string[]) =>
       replica()?.handover?.requested(board, token, reached),
     founding: () => replica()?.founding ?? null,
-    membersFormat: () => replica()?.formats?.common() ?? 1,
     hasJoined(): boolean {
       const raft = replica()?.raft ?? null;
       return raft !== null && raft.appliedIndex === raft.commitIndex && isMember(raft.committedConfiguration, raft.id);

@@ -25,7 +25,7 @@ export type PeerEnvelope = Origin & {
   readonly connection: number;
   /** The time of sending on the sender's monotonic clock, in milliseconds. Used to detect delayed payloads. */
   readonly atMs: number;
-  /** Omitted by releases before format 6. */
+  /** Omitted while the sender has no open data directory. The receiver then drops the payload. */
   readonly stamp?: Stamp | undefined;
   /** The mark of the sender's lane. The receiver returns it as `receipt` in its next payload: see `lanes/signals.ts`. */
   readonly sent?: number | undefined;
@@ -58,8 +58,8 @@ export type BoardRequest =
   | { readonly type: "identify"; readonly client: string; readonly request: number; readonly forMs: number };
 
 /**
- * Returns a piece of a backup's text. Only the controller may send it. The reply has `text`, and finally `sha256`. A board that
- * accepts `received` and the optional fields of `records` replies with `isPipelined`.
+ * Returns a piece of a backup's text. Only the controller may send it. The reply has `text`, and finally `sha256`.
+ * It also has `isPipelined`, without which a controller of 0.7.0 sends one request at a time.
  */
 export type BackupRequest = {
   readonly type: "backup";
@@ -75,7 +75,7 @@ export type BackupRequest = {
   readonly records?: RequestedRecords;
 };
 
-/** A partition, from a board that has applied the entry at `index`. Version 0.4.0 ignores the optional fields. */
+/** A partition, from a board that has applied the entry at `index`. */
 export type RequestedRecords = {
   readonly topic: number;
   readonly partition: number;
@@ -105,21 +105,19 @@ export type BoardTime = {
 export type StatusEnvelope = Origin & {
   /** The number of the board's connection to this broker, as in `PeerEnvelope`. An earlier one's will is outdated. */
   readonly connection: number;
-  /** Present if the board uses format 1. Its payload has no `connection`, which is read as 0. */
-  readonly format?: 1;
   /** `false` in the will, which the broker publishes when the board's connection is lost. */
   readonly online: boolean;
   /** Whether this broker runs on the board itself, so that requests reach the board fastest through it. */
   readonly ownBroker?: boolean;
   /** The board's own IPv4 address on this connection, if its inbox runs on it. Others use it when its configured host fails. */
   readonly address?: string;
-  /** The names of the board's state machines. Omitted by versions that have at most `kv` and `tree`. */
+  /** The names of the board's state machines. A board of 0.7.0 sends it only the commands of these. */
   readonly machines?: readonly string[];
-  /** The newest format of stored content that the board reads. Omitted up to format 3. */
+  /** The newest format of stored content that the board reads. By this, a later release can wait with a new format. */
   readonly formatMax?: number;
-  /** A random number of the board's process. Omitted by releases before format 6. */
+  /** A random number of the board's process. Omitted, like the two above, by a board that refuses to start. */
   readonly life?: number;
-  /** Omitted by those releases too, in the will, and while the board opens its log. */
+  /** Omitted in the will, and while the board opens its log. */
   readonly stamp?: Stamp;
   /** Present after the board has received another process's status under its own name. */
   readonly twin?: TwinNotice;
@@ -142,7 +140,7 @@ export type TwinNotice = {
 /** A status names at most this many damaged partitions. */
 export const damagedPartitionsMax = 16;
 
-/** A board's published status. */
+/** A board's published status. A simulated board reports only some of the optional fields. */
 export type BoardStatus = {
   readonly member: string;
   readonly role: "opening" | "joining" | "follower" | "preCandidate" | "candidate" | "leader" | "stopped";
@@ -151,7 +149,7 @@ export type BoardStatus = {
   readonly commitIndex: number;
   readonly appliedIndex: number;
   readonly lastIndex: number;
-  /** The term of the entry at `lastIndex`. Omitted before format 8. */
+  /** The term of the entry at `lastIndex`. */
   readonly lastTerm?: number;
   /** The voters in this board's configuration. */
   readonly voters: readonly string[];
@@ -163,7 +161,7 @@ export type BoardStatus = {
   readonly founding?: string;
   /** The online boards whose data directories belong to another cluster. Omitted if there are none. */
   readonly strangers?: readonly string[];
-  /** The boards that its `board.yaml` lists. It drops the payloads of all others. Omitted before format 7. */
+  /** The boards that its `board.yaml` lists. It drops the payloads of all others. */
   readonly boards?: readonly string[];
   /** The boards that claim to have seen a later state of its data directory. It takes no part while there are any. */
   readonly doubtedBy?: readonly string[];
@@ -173,11 +171,9 @@ export type BoardStatus = {
   readonly isRemoved?: true;
   /** Where its log is damaged, while it waits for a majority before it erases the log. */
   readonly damage?: string;
-  /** The boards whose release cannot follow this one. Omitted if there are none. */
-  readonly tooOld?: readonly string[];
   /** The records that new replicas have yet to copy from this board. Omitted if there are none. */
   readonly recordsToMove?: number;
-  /** Partitions of which it is known to have lost records, as `orders/0`. Omitted if there are none, and up to 0.5.0. */
+  /** Partitions of which it is known to have lost records, as `orders/0`. Omitted if there are none. */
   readonly damagedPartitions?: readonly string[];
   /** Why a port last closed a client's connection, for a minute. `gateway/closing.ts` lists the causes. */
   readonly closed?: { readonly protocol: string; readonly cause: string };
@@ -185,13 +181,12 @@ export type BoardStatus = {
   readonly copies?: readonly string[];
   /** The rest of its election timer. Only while no leader restarts that timer. */
   readonly timeoutInMs?: number;
-  /** How full the board is. Omitted by versions without a quota. */
+  /** How full the board is. */
   readonly space?: Space;
-  /** Omitted by versions that can only push. */
   readonly replication?: ReplicationKind;
-  /** When the certificate that it uses, or its authority's, expires. Omitted without keys, and by older versions. */
+  /** When the certificate that it uses, or its authority's, expires. Omitted without keys. */
   readonly keysExpireAtMs?: number;
-  /** What this process has sent to other boards. Only in the reply to a request, and omitted before format 7. */
+  /** What this process has sent to other boards. Only in the reply to a request. */
   readonly sent?: { readonly payloads: number; readonly bytes: number };
   /** The version of the board's software. */
   readonly version: string;

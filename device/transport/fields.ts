@@ -151,8 +151,7 @@ export class Fields {
       learners: fields.sortedMembers("learners"),
       learnersNext: fields.sortedMembers("learnersNext"),
       autoLeave: fields.boolean("autoLeave"),
-      // Format 1 has no `pinned`.
-      pinned: fields.has("pinned") ? fields.sortedMembers("pinned") : [],
+      pinned: fields.sortedMembers("pinned"),
     };
   }
 

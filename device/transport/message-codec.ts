@@ -6,10 +6,9 @@
 
 import type { Json, JsonObject } from "../json.ts";
 import { entriesOf } from "../raft/messages.ts";
-import type { Configuration, Fetch, MemberId, SnapshotPart } from "../raft/types.ts";
+import type { Configuration, Fetch, MemberId } from "../raft/types.ts";
 import type { EntryLines } from "./entry-lines.ts";
 import type { Fields } from "./fields.ts";
-import { readChunk, readChunkReply } from "./format-1.ts";
 import type { Offer, PeerMessage, Reply, Request } from "./protocol.ts";
 import { readOutcome } from "./reply-codec.ts";
 import { readRequest, withoutClient } from "./request-codec.ts";
@@ -150,11 +149,12 @@ export function readMessage(fields: Fields, board: string, receiver: string, lin
         snapshotIndex: fields.whole("snapshotIndex"),
         snapshotTerm: fields.whole("snapshotTerm"),
         configuration: fields.configuration("configuration"),
-        ...(fields.has("part") ? readPart(fields) : readChunk(fields)),
+        part: fields.whole("part"),
+        isLast: fields.boolean("isLast"),
+        data: fields.asciiText("data"),
       };
     case "snapshotReply": {
       const snapshotIndex = fields.whole("snapshotIndex");
-      if (!fields.has("part")) return { type, from, to, term, snapshotIndex, ...readChunkReply(fields) };
       return { type, from, to, term, snapshotIndex, part: fields.whole("part"), heldParts: fields.whole("heldParts") };
     }
     case "announce":
@@ -202,10 +202,6 @@ function readFetch(
       return { type, from, to, term, prevIndex, prevTerm, divergingTerm, endIndex, commit, round };
     }
   }
-}
-
-function readPart(fields: Fields): Pick<SnapshotPart, "part" | "isLast" | "data"> {
-  return { part: fields.whole("part"), isLast: fields.boolean("isLast"), data: fields.asciiText("data") };
 }
 
 function readForwarded(fields: Fields): Request {

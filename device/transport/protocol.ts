@@ -7,7 +7,7 @@
  */
 
 import type { Json } from "../json.ts";
-import type { LogIndex, MemberId, Message, SnapshotPart, SnapshotReply, Term, TimeUs } from "../raft/types.ts";
+import type { LogIndex, MemberId, Message, Term, TimeUs } from "../raft/types.ts";
 
 /** A read's consistency: `linearizable` needs a majority, `lease` relies on clocks, `stale` reads one board's state. */
 export type ReadMode = "linearizable" | "lease" | "stale";
@@ -99,12 +99,6 @@ export type ForwardedReply = {
   readonly reply: Reply;
 };
 
-/** A part of a snapshot with the bytes before it and, if known, those of the whole state. Consensus uses neither. */
-export type PlacedPart = SnapshotPart & { readonly offset: number; readonly size?: number };
-
-/** A reply to a leader of format 1, which counts the bytes that the follower has. */
-export type ChunkReply = SnapshotReply & { readonly offset: number };
-
 /** All messages between boards. */
 export type PeerMessage = Message | JoinRequest | JoinOffer | WentBack | ForwardedRequest | ForwardedReply;
 
@@ -114,9 +108,6 @@ export type Reply = {
   readonly request: number;
   readonly outcome: Outcome;
 };
-
-/** Part of the error of a `retry` that lasts until an operator updates a board. */
-export const needsUpdate = "runs an older version of Adrift";
 
 /** The outcome of a request at the board that replies. */
 export type Outcome =

@@ -25,7 +25,7 @@ export type Stamp = {
   readonly claim?: (typeof claims)[number];
   /** The id of a cluster that is `alone`, and must stop because the sender's is healthy. */
   readonly stray?: string;
-  /** The cluster that has replaced the sender's. Releases before format 11 name any restored board that they see, without `isFinal`. */
+  /** The cluster that has replaced the sender's. A board of 0.7.0 names any restored board that it sees, without `isFinal`. */
   readonly successor?: Successor & { readonly isFinal?: true };
 };
 
@@ -40,7 +40,7 @@ export type Successor = { readonly board: string; readonly founding: ClusterIden
 /** How long a stamp counts as current. Boards publish one each second, so this outlasts the restart of a process. */
 export const stampValidUs = 10_000_000;
 
-/** Reads the field `stamp`, which earlier releases omit. */
+/** Reads the field `stamp`, if there is one. */
 export function readStamp(parent: Fields): { readonly stamp?: Stamp } {
   if (!parent.has("stamp")) return {};
   const fields = parent.object("stamp");

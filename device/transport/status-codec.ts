@@ -7,8 +7,9 @@ import type { Decoded } from "./decoded.ts";
 import type { BoardStatus, Space, StatusEnvelope, TwinNotice } from "./envelope.ts";
 import type { Fields } from "./fields.ts";
 import { openPayload, validated, wrongSender } from "./payload.ts";
+import { previousFormatMax } from "./releases.ts";
 import { machineNamePattern } from "./request-codec.ts";
-import { readStamp } from "./stamp.ts";
+import { readStamp, type Stamp } from "./stamp.ts";
 import { wireVersion } from "./topics.ts";
 
 /** The maximum size of a status payload. */
@@ -51,7 +52,7 @@ export function encodeStatus(envelope: StatusEnvelope): string {
   });
 }
 
-/** Decodes a payload from the status topic of `expected.board`. */
+/** Decodes a payload from the status topic of `expected.board`. It may be of any release, so that a board that is too old can be named. */
 export function decodeStatus(text: string, expected: { readonly board: string }): Decoded<StatusEnvelope> {
   const opened = openPayload(text, statusBytesMax);
   if (!opened.ok) return opened;
@@ -61,7 +62,7 @@ export function decodeStatus(text: string, expected: { readonly board: string })
   return validated(fields, {
     from,
     boot: fields.whole("boot"),
-    ...(fields.has("connection") ? { connection: fields.whole("connection") } : { connection: 0, format: 1 as const }),
+    connection: fields.has("connection") ? fields.whole("connection") : 0,
     seq: fields.whole("seq"),
     online: fields.boolean("online"),
     ...(fields.has("ownBroker") ? { ownBroker: fields.boolean("ownBroker") } : {}),
@@ -86,6 +87,12 @@ export function decodeStatus(text: string, expected: { readonly board: string })
 export function isOutdated(status: StatusEnvelope, latest: StatusEnvelope): boolean {
   if (isSameProcess(status, latest)) return status.connection < latest.connection;
   return !status.online && status.boot < latest.boot;
+}
+
+/** The stamp in a status. A restored board of 0.7.0 makes no claim, and shows its quorum by having a leader. */
+export function stampOf({ stamp, status, formatMax = 0 }: StatusEnvelope): Stamp | undefined {
+  if (stamp?.founding?.lineage === undefined || formatMax > previousFormatMax) return stamp;
+  return status?.leader && status.replacedBy === undefined ? { ...stamp, claim: "quorum" } : stamp;
 }
 
 /** Whether one process has sent both statuses. */
@@ -114,7 +121,6 @@ export function readStatus(fields: Fields): BoardStatus {
     ...(fields.has("replacedBy") ? { replacedBy: fields.name("replacedBy") } : {}),
     ...(fields.has("isRemoved") && fields.boolean("isRemoved") ? { isRemoved: true } : {}),
     ...(fields.has("damage") ? { damage: fields.matching("damage", placePattern, "a short line of ASCII") } : {}),
-    ...(fields.has("tooOld") ? { tooOld: fields.members("tooOld") } : {}),
     ...(fields.has("recordsToMove") ? { recordsToMove: fields.whole("recordsToMove") } : {}),
     ...(fields.has("damagedPartitions")
       ? { damagedPartitions: fields.allMatching("damagedPartitions", partitionPattern, "a list of partitions") }

@@ -4,7 +4,7 @@
  * Topics contain the publisher's name, so that a broker can enforce that clients publish only under their own names.
  */
 
-/** The field `v` of all payloads. Formats 1 and 2 both have this label; the next format has the label 3. */
+/** The field `v` of all payloads. */
 export const wireVersion = 1;
 
 /** The name of the client that may administer the cluster: change its members and transfer leadership. */

@@ -20,7 +20,7 @@ channels:
     address: adrift/{cluster}/raft/{to}/{from}
     description: >-
       Messages from one board to another, on the broker of the receiver's inbox. The sender's name comes last, so that a
-      broker can check it. Between boards of format 6, this topic and that of gateways also carry pieces and receipts, whose
+      broker can check it. This topic and that of gateways also carry pieces and receipts, whose
       `v` is 6. device/transport/lanes/signals.ts has their format.
     parameters:
       cluster: { $ref: "#/components/parameters/cluster" }
@@ -277,7 +277,7 @@ components:
       description: The members of the cluster. Lists are sorted and contain each member once.
       type: object
       additionalProperties: false
-      required: [voters, votersOutgoing, learners, learnersNext, autoLeave]
+      required: [voters, votersOutgoing, learners, learnersNext, autoLeave, pinned]
       properties:
         voters: { $ref: "#/components/schemas/members" }
         votersOutgoing: { $ref: "#/components/schemas/members" }
@@ -285,7 +285,7 @@ components:
         learnersNext: { $ref: "#/components/schemas/members" }
         autoLeave: { type: boolean }
         pinned:
-          description: Boards that an operator has demoted or removed. The leader does not promote or admit them automatically. Format 1 has none.
+          description: Boards that an operator has demoted or removed. The leader does not promote or admit them automatically.
           $ref: "#/components/schemas/members"
 
     # Between boards
@@ -335,7 +335,7 @@ components:
         receipt: { $ref: "#/components/schemas/whole" }
 
     stamp:
-      description: The sender's cluster and card. device/transport/stamp.ts explains the fields. Missing before format 6.
+      description: The sender's cluster and card. device/transport/stamp.ts explains the fields.
       type: object
       additionalProperties: false
       required: [member, life, founding, started, saved]
@@ -459,8 +459,6 @@ components:
             configuration: { $ref: "#/components/schemas/configuration" }
             part: { $ref: "#/components/schemas/whole" }
             isLast: { type: boolean }
-            offset: { $ref: "#/components/schemas/whole", description: The bytes of data in the parts before this one. }
-            size: { $ref: "#/components/schemas/whole", description: The bytes of all parts. Only in the last of several. }
             data: { type: string }
         - description: The answer to part `part`. The receiver has the first `heldParts` parts on its disk.
           type: object
@@ -474,7 +472,6 @@ components:
             snapshotIndex: { $ref: "#/components/schemas/whole" }
             part: { $ref: "#/components/schemas/whole" }
             heldParts: { $ref: "#/components/schemas/whole" }
-            offset: { $ref: "#/components/schemas/whole", description: The bytes that it has. Only for a leader of format 1. }
         - description: Pull. A leader announces itself to a member that does not fetch.
           type: object
           additionalProperties: false
@@ -854,7 +851,7 @@ components:
     statusPayload:
       type: object
       additionalProperties: false
-      required: [v, from, boot, seq, online, status]
+      required: [v, from, boot, connection, seq, online, status]
       properties:
         v: { $ref: "#/components/schemas/version" }
         from: { $ref: "#/components/schemas/boardName" }
@@ -862,8 +859,7 @@ components:
         connection:
           description: >-
             The number of the board's connection to this broker. A will is composed when its connection begins, so its `seq` is
-            lower than that of later statuses; it is outdated only if a status of a later connection has arrived. Only a
-            board of format 1 omits it.
+            lower than that of later statuses; it is outdated only if a status of a later connection has arrived.
           $ref: "#/components/schemas/whole"
         seq: { $ref: "#/components/schemas/whole" }
         online: { type: boolean }
@@ -876,12 +872,14 @@ components:
             The board's own IPv4 address on this connection. Present if its inbox runs on the board, and this is another broker.
           type: string
         machines:
-          description: The board's state machines. Missing in versions that have at most `kv` and `tree`.
+          description: The board's state machines.
           type: array
           items: { $ref: "#/components/schemas/machineName" }
-        formatMax: { $ref: "#/components/schemas/whole" }
+        formatMax:
+          description: The newest format of stored content that the board reads.
+          $ref: "#/components/schemas/whole"
         life:
-          description: A random number of the board's process. Missing before format 6.
+          description: A random number of the board's process.
           $ref: "#/components/schemas/whole"
         stamp: { $ref: "#/components/schemas/stamp" }
         failure: { description: Only in the last status of a board that stops itself. Says why., type: string, maxLength: 1000 }
@@ -917,7 +915,7 @@ components:
         appliedIndex: { $ref: "#/components/schemas/whole" }
         lastIndex: { $ref: "#/components/schemas/whole" }
         lastTerm:
-          description: The term of the entry at `lastIndex`. Omitted before format 8.
+          description: The term of the entry at `lastIndex`.
           $ref: "#/components/schemas/whole"
         voters:
           description: The voters, as far as this board knows.
@@ -934,7 +932,7 @@ components:
           description: The online boards whose cards belong to another founding. Missing if there are none.
           $ref: "#/components/schemas/members"
         boards:
-          description: The boards that its board.yaml lists. Missing before format 7.
+          description: The boards that its board.yaml lists.
           $ref: "#/components/schemas/members"
         replacedBy:
           description: A board of the cluster that has replaced this board's. It takes no part.
@@ -949,9 +947,6 @@ components:
           description: Up to 16 partitions of which it is known to have lost records, as orders/0. Missing if there are none.
           type: array
           items: { type: string }
-        tooOld:
-          description: The boards whose release cannot follow this one. Missing if there are none.
-          $ref: "#/components/schemas/members"
         closed:
           description: Why a port last closed a client's connection. Missing after a minute.
           type: object
@@ -964,7 +959,7 @@ components:
           type: array
           items: { type: string }
         space:
-          description: How full the board is, in estimated bytes of heap. Missing from versions without a quota.
+          description: How full the board is, in estimated bytes of heap.
           type: object
           additionalProperties: false
           required: [stateBytes, quotaBytes, ownQuotaBytes]
@@ -977,11 +972,11 @@ components:
               description: The quota from this board's configuration, or else from its memory.
               $ref: "#/components/schemas/whole"
         keysExpireAtMs:
-          description: When the board's certificate or its authority's expires, in milliseconds since 1970. Missing without keys, and in older versions.
+          description: When the board's certificate or its authority's expires, in milliseconds since 1970. Missing without keys.
           $ref: "#/components/schemas/whole"
         version: { description: The version of the board's software., type: string, maxLength: 64 }
         replication:
-          description: The board's setting. Missing in versions that can only push. Boards of different kinds exchange no Raft messages.
+          description: The board's setting. Boards of different kinds exchange no Raft messages.
           enum: [push, pull]
         carrier:
           description: Whether the board's network interface has a carrier; null if unknown.

@@ -18,7 +18,7 @@ export type LinksHost = {
   readonly timers: PeerOutboxSettings["timers"];
   readonly network: Pick<Network<Payloads>, "sendGateway" | "setSpeed">;
   readonly inbound: {
-    peerMessage(to: number, from: number, message: PeerMessage, boot: number, stamp: Stamp | null): void;
+    peerMessage(to: number, from: number, message: PeerMessage, boot: number, stamp: Stamp): void;
     gatewayMessage(to: number, from: number, payload: GatewayPayload, boot: number): void;
   };
 };
@@ -72,7 +72,6 @@ export class BoardLinks {
         return { from, boot, seq: this.#payloads, connection: 1 };
       },
       stamp: () => replica?.guard?.stamp,
-      isPaced: () => true,
       publish: (topic, to, { text, body }) => {
         if (board.replica !== replica) return;
         const bytes = body === undefined ? asciiBytes(text) : joinBytes([asciiBytes(text), body]);

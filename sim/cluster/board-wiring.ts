@@ -10,7 +10,7 @@ import { BoardClock } from "../kernel/clock.ts";
 import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import type { Fingerprint } from "../kernel/fingerprint.ts";
 import type { EventQueue } from "../kernel/queue.ts";
-import { lawful } from "../laws.ts";
+import { lawful, withoutIdentity } from "../laws.ts";
 import type { Network } from "../network/network.ts";
 import type { BesideBoards } from "./beside-boards.ts";
 import type { BoardLinks } from "./board-links.ts";
@@ -87,7 +87,7 @@ export class BoardWiring {
       random: random.fork("replica"),
       options: { ...replica, storage, quotaBytes: differences?.quotaBytes[name] ?? replica.quotaBytes },
       observer: this.#createObserver(),
-      laws,
+      laws: settings.predatesIdentities ? withoutIdentity(laws) : laws,
       createServiceMachines: (board) => world.services.parts.flatMap((part) => part.createMachine?.(board) ?? []),
       openPorts: (board) => world.services.openPorts(board),
       onTurn: settings.onTurn,
@@ -141,8 +141,7 @@ export class BoardWiring {
 
   #createWire(index: number): Wire {
     const world = this.#world;
-    const { watch, differences } = this.#settings;
-    const isNow = ([fromUs, untilUs]: readonly [number, number]) => fromUs <= world.nowUs && world.nowUs < untilUs;
+    const { watch } = this.#settings;
     return {
       send: (to, message) => {
         this.#invariants?.sent(this.board, message);
@@ -162,8 +161,6 @@ export class BoardWiring {
         this.board.ports?.driver.leaderChanged();
       },
       forwardReply: (reply) => this.board.ports?.driver.reply(reply),
-      whyNotApplicable: () => (differences?.outdated.some(isNow) ? "a member is outdated" : null),
-      ...(this.#settings.predatesIdentities && { formatOf: () => identityFormat - 1 }),
     };
   }
 

@@ -55,7 +55,7 @@ export class Inbound {
     this.#boots.fill(0, index * count, (index + 1) * count);
   }
 
-  peerMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp | null): void {
+  peerMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp): void {
     const { turns } = this.#settings;
     const receiver = this.#boards[to];
     if (turns === null || receiver === undefined) this.#passMessage(to, from, message, boot, stamp);
@@ -85,7 +85,7 @@ export class Inbound {
     else turns.input(receiver, () => this.#passRequest(board, via, request));
   }
 
-  #passMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp | null): void {
+  #passMessage(to: number, from: number, message: PeerMessage, boot: number, stamp?: Stamp): void {
     const { appends, fingerprint, invariants } = this.#settings;
     const place = to * this.#boards.length + from;
     if (boot < (this.#boots[place] ?? 0)) return;

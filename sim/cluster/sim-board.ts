@@ -169,7 +169,7 @@ export class SimBoard {
     else callback();
   }
 
-  receive(message: PeerMessage, stamp?: Stamp | null): void {
+  receive(message: PeerMessage, stamp?: Stamp): void {
     this.#replica?.receive(message, stamp);
     this.arm();
   }

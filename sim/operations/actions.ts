@@ -1,6 +1,5 @@
 /** What an operator does to a running cluster, rightly or by mistake. Each action starts and ends with a settled one. */
 
-import { shuffled } from "../../device/random.ts";
 import { boardOf } from "../../device/transport/message-codec.ts";
 import { witnessUs } from "../checks/bad-disk/bad-disk.ts";
 import { awaitRemovalPlan, completeRemoval } from "./membership.ts";
@@ -8,21 +7,16 @@ import { places, type RackDirectory, second, statusesUs } from "./rack.ts";
 import type { RackOperator } from "./rack-operator.ts";
 import { settle } from "./settle.ts";
 
-/** Updates a cluster of the older release. Between two boards all are switched off, and one of them starts late. */
+/** Stops a cluster whose data has no identity, and updates all boards together. One of them starts late. */
 export function update(operator: RackOperator): void {
-  const { rack, random, ledger } = operator;
-  const directories = shuffled(rack.directories, random);
-  for (const directory of directories) {
-    operator.story.push(`updates ${directory.board.name}`);
-    rack.takeOutAll();
-    directory.isOlder = false;
-    const older = directories.find(({ isOlder }) => isOlder);
-    const late = older ?? random.pick(directories);
-    operator.start(directories.filter((each) => each !== late));
-    rack.runFor(second);
-    if (older !== undefined) for (const each of rack.directories) ledger.checkFormat(each, older);
-    operator.start([late]);
-  }
+  const { rack, random } = operator;
+  operator.story.push("updates all boards");
+  const directories = rack.takeOutAll();
+  for (const directory of directories) directory.predatesIdentities = false;
+  const late = random.pick(directories);
+  operator.start(directories.filter((each) => each !== late));
+  rack.runFor(second);
+  operator.start([late]);
   operator.until(() => rack.directories.every(({ board }) => typeof board.replica?.founding === "string"));
 }
 

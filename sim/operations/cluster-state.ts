@@ -19,7 +19,6 @@ export function clusterStateOf({ rack, leader, configuration }: RackOperator): R
     members: boardsOf(configuration),
     joining: configuration.learners.map(boardOf).filter((board) => !configuration.pinned.includes(board)),
     up: rack.directories.filter(isUp).map(({ board }) => board.name),
-    outdated: [],
     topics: metadataOf(leader),
   };
 }

@@ -1,6 +1,5 @@
 /** A client that writes through all that the operator does, and the checks of what it was promised. */
 
-import { identityFormat } from "../../device/cluster-identity.ts";
 import { hasSameItems } from "../../device/lists.ts";
 import type { MachineHost } from "../../device/machine/host.ts";
 import type { Reply } from "../../device/transport/protocol.ts";
@@ -94,12 +93,6 @@ export class Ledger implements RackListener {
     const lost = keys.filter((key) => !hasKey(directory.board.replica?.machines, key));
     if (lost.length > 0)
       this.report("acknowledged writes outlast the owner", directory, `it lacks ${lost.length} of ${keys.length}`);
-  }
-
-  /** Checks a running board while `older` is a member. */
-  checkFormat(directory: RackDirectory, older: RackDirectory): void {
-    if ((directory.board.replica?.formats?.inUse() ?? 0) < identityFormat) return;
-    this.report("a format waits for all members", directory, `${older.board.name} cannot read its format`);
   }
 
   report(invariant: string, { board }: RackDirectory, detail: string): void {

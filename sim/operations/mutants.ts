@@ -29,13 +29,6 @@ export const operatorMutants: readonly Mutant[] = [
     laws: { ...lawful, memberRules: { ...memberRules, hasClaimEnded: () => false } },
   },
   {
-    name: "counts-the-absent-as-updated",
-    section: "§4",
-    consequence: "A member of an earlier release that starts late can never follow again.",
-    decision: "assumed that an absent member reads every format",
-    laws: { ...lawful, memberRules: { ...memberRules, formatOfMember: (reported) => reported ?? Infinity } },
-  },
-  {
     name: "restores-its-old-identity",
     section: "§3.8",
     consequence: "A board that missed a restore counts as a member of the restored cluster.",

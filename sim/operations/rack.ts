@@ -1,12 +1,11 @@
 /**
  * Five places for boards, whose data directories an operator exchanges. A `World` checks one log with fixed initial members. Here one cluster follows
- * another, and boards run two releases.
+ * another.
  */
 
 import { recordsFolder } from "../../device/backup/index.ts";
-import { identityFormat } from "../../device/cluster-identity.ts";
 import type { Json } from "../../device/json.ts";
-import { contentLabels, formatMax } from "../../device/machine/labels.ts";
+import { contentLabels } from "../../device/machine/labels.ts";
 import type { Machine } from "../../device/machine/machine.ts";
 import type { Random } from "../../device/random.ts";
 import type { ReplicaEvent, Wire } from "../../device/replica/host.ts";
@@ -20,7 +19,7 @@ import { SimBoard } from "../cluster/sim-board.ts";
 import { BoardClock } from "../kernel/clock.ts";
 import { goodDiskTiming, SimDisk } from "../kernel/disk.ts";
 import { EventQueue } from "../kernel/queue.ts";
-import type { Laws } from "../laws.ts";
+import { type Laws, withoutIdentity } from "../laws.ts";
 import { type ClientEnd, Stream } from "../network/streams.ts";
 
 /** The names of the boards. */
@@ -41,10 +40,8 @@ export type RackDirectory = {
   /** The lists in `board.yaml`. They change only while it is off. */
   readonly founders: string[];
   readonly boards: string[];
-  /** The formats that other boards have reported during this boot. */
-  readonly formats: Map<string, number>;
-  /** Whether it runs the release before identities. Changes only while it is off. */
-  isOlder: boolean;
+  /** Whether it writes the data of a release before identities. Changes only while it is off. */
+  predatesIdentities: boolean;
   /** `null` until it is written for a cluster, or follows a leader. */
   era: Era | null;
 };
@@ -66,7 +63,6 @@ export type RackSettings = {
   readonly service: RackService | null;
 };
 
-const olderFormat = identityFormat - 1;
 const hopUs = second / 1_000;
 const portName = "service";
 /** The client that sends the commands of `submit`. */
@@ -148,19 +144,19 @@ export class Rack {
         applied: ({ index }, applied) => applied && board.ports?.driver.applied(index, applied),
         compacted: ignore,
       },
-      laws: this.#laws,
+      laws: withoutIdentity(this.#laws, () => directory.predatesIdentities),
       openPorts: () => this.#openPorts(directory, random),
       createServiceMachines: () => this.#service?.createMachines() ?? [],
     });
-    const directory: RackDirectory = { board, ...lists, formats: new Map(), isOlder: false, era: null };
+    const directory: RackDirectory = { board, ...lists, predatesIdentities: false, era: null };
     return directory;
   }
 
-  /** An initial member's data directory, as `--provision` of this or the older release prepares it. */
-  provision(name: string, founders: readonly string[], isOlder = false): RackDirectory {
+  /** An initial member's data directory, as `--provision` prepares it, or did in a release before identities. */
+  provision(name: string, founders: readonly string[], predatesIdentities = false): RackDirectory {
     const directory = this.createDirectory(name, founders);
-    directory.isOlder = isOlder;
-    const boot = { cluster: clusterName, board: name, member: name, ...(!isOlder && { founders }) };
+    directory.predatesIdentities = predatesIdentities;
+    const boot = { cluster: clusterName, board: name, member: name, ...(!predatesIdentities && { founders }) };
     formatStorage(directory.board.disk.mount(), boot, () => undefined);
     this.runFor(second / 20);
     return directory;
@@ -179,7 +175,6 @@ export class Rack {
   insert(directory: RackDirectory): RackDirectory | undefined {
     const former = this.takeOut(directory.board.name);
     this.#inserted.set(directory.board.name, directory);
-    directory.formats.clear();
     directory.board.start();
     this.#passRetainedStatuses(directory);
     return former;
@@ -266,7 +261,6 @@ export class Rack {
         this.#publishStatus(directory());
         directory().board.ports?.driver.leaderChanged();
       },
-      formatOf: (other) => (directory().isOlder ? olderFormat : directory().formats.get(other)),
     };
   }
 
@@ -301,18 +295,17 @@ export class Rack {
     const stamp = stampOf(sender);
     this.#deliver(sender, to, (directory) => {
       if (!directory.boards.includes(sender.board.name)) return;
-      directory.board.receive(message, directory.isOlder ? undefined : stamp);
+      directory.board.receive(message, stamp);
       this.#listener.received(directory, sender);
     });
   }
 
   #publishStatus(sender: RackDirectory): void {
-    const { board, isOlder } = sender;
+    const { board } = sender;
     const stamp = stampOf(sender);
     for (const other of places.filter((place) => place !== board.name)) {
       this.#deliver(sender, other, (directory) => {
-        directory.formats.set(board.name, isOlder ? olderFormat : formatMax);
-        if (!directory.isOlder && stamp !== undefined) directory.board.replica?.stampReported(board.name, stamp);
+        if (stamp !== undefined) directory.board.replica?.stampReported(board.name, stamp);
         directory.board.arm();
       });
     }
@@ -320,7 +313,6 @@ export class Rack {
 
   #passRetainedStatuses(directory: RackDirectory): void {
     const { name, replica } = directory.board;
-    if (directory.isOlder) return;
     for (const other of this.directories) {
       const stamp = stampOf(other);
       if (stamp && this.reaches(other.board.name, name)) replica?.stampOverheard(other.board.name, stamp);
@@ -352,6 +344,6 @@ function copyFiles(from: SimDisk, to: SimDisk): void {
   for (const [file, bytes] of from.content()) to.overwrite(file, bytes);
 }
 
-function stampOf({ board, isOlder }: RackDirectory): Stamp | null | undefined {
-  return isOlder ? null : board.replica?.guard?.stamp;
+function stampOf({ board }: RackDirectory): Stamp | undefined {
+  return board.replica?.guard?.stamp;
 }

@@ -27,7 +27,6 @@ test.each([
   ["takes-its-voters-from-a-file", "only the log changes who votes", 6],
   ["gives-up-on-one-cards-word", "data is given up only to a working majority", 25],
   ["doubts-its-card-for-ever", "a cluster outlasts its owner's actions", 1],
-  ["counts-the-absent-as-updated", "a format waits for all members", 1],
   ["restores-its-old-identity", "cards from before a restore stay out", 25],
   ["restores-its-old-tokens", "tokens rise over a restore", 23],
   ["recovers-from-any-survivor", "acknowledged writes outlast the owner", 69],

@@ -69,14 +69,14 @@ export function runOperatorScenario(seed: number, replication: ReplicationKind, 
 function bootstrap(operator: RackOperator): void {
   const { rack, random } = operator;
   const founders = operator.drawPlaces();
-  const isOlder = random.chance(1, 3);
+  const predatesIdentities = random.chance(1, 3);
   operator.story.push(`bootstraps a cluster of ${founders.join(" ")}`);
-  const directories = founders.map((place) => rack.provision(place, founders, isOlder));
+  const directories = founders.map((place) => rack.provision(place, founders, predatesIdentities));
   operator.begin(directories, { promised: [], guaranteed: [] });
   operator.start(directories);
   operator.mayInterrupt();
   settle(operator);
-  if (isOlder) update(operator);
+  if (predatesIdentities) update(operator);
   // The list matters most before the first snapshot or change of members.
   else if (random.chance(1, 2)) editList(operator);
   operator.untilAllVote();

@@ -38,7 +38,6 @@ const files = [
   "controller/tester/boards/remote-cluster.ts",
   "controller/runs/real-time.ts",
   "controller/bench/setup/backup/rack-folder.ts",
-  "controller/bench/setup/restore/bootstrap.ts",
   "device/board/broker-main.ts",
   "device/replica/data-directory/obstacles.ts",
 ];

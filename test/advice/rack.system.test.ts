@@ -8,11 +8,9 @@ import { EventLog } from "../../controller/bench/running/event-log/event-log.ts"
 import { RackOfProcesses, rackParts } from "../../controller/bench/setup/deploy/rack-of-processes.fixture.ts";
 import { judgeCluster } from "../../controller/bench/setup/doctor/boards.ts";
 import { Threads } from "../../device/board/gateways/threads.ts";
-import { OlderBoards } from "../../device/board/links/older-boards.ts";
-import { SameReplication } from "../../device/board/links/same-replication.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
-import { messageWithoutLeader, refusedElection, reportOf } from "./stand-ins.fixture.ts";
+import { messageWithoutLeader, reportOf } from "./stand-ins.fixture.ts";
 import { commandsIn, failureOf, User } from "./user.fixture.ts";
 
 describe.skipIf(lacks(...rackParts))("given a rack", () => {
@@ -104,24 +102,6 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
     const clocks = judgeCluster([reportOf("pi-1", {}, 3_600_000)]).find(({ where }) => where === "clocks");
     expect(commandsIn(clocks?.advice ?? "")).toEqual(commandsIn(message, "deploy"));
     await user.follow(message, "deploy");
-    expect(await doctor()).not.toContain("0.0.9");
-  });
-
-  test("when boards report an older one, then their advice updates it [device/board/links/older-boards.ts, device/board/links/same-replication.ts]", async () => {
-    await makeOlder();
-    const reasons: string[] = [];
-    const report = (_: string, reason: string) => void reasons.push(reason);
-    const older = new OlderBoards({ machines: ["cache"], abilitiesOf: () => ({ format: 1 }), report });
-    older.whyNotApplicable({ machine: "cache", command: {} }, { voters: ["pi-1"], votersOutgoing: [], learners: [] });
-    new SameReplication("pull", report).note({ from: "pi-1", status: reportOf("pi-1").status });
-    expect(reasons.flatMap((reason) => commandsIn(reason))).toHaveLength(2);
-    await followAtRack(reasons.join("\n"));
-    expect(await doctor()).not.toContain("0.0.9");
-  });
-
-  test("when an older board prevents a partition's election, then the advice updates it [device/gateway/kafka/requests/replicas.ts]", async () => {
-    await makeOlder();
-    await followAtRack(refusedElection());
     expect(await doctor()).not.toContain("0.0.9");
   });
 

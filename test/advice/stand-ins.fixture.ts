@@ -3,8 +3,6 @@
 import type { ExperimentBench } from "../../controller/base/bench.ts";
 import { awaitFirstLeader } from "../../controller/bench/first-leader.ts";
 import type { BoardReport } from "../../controller/bench/setup/doctor/boards.ts";
-import { electLeaders } from "../../device/gateway/kafka/requests/replicas.ts";
-import { TopicsMachine } from "../../device/machine/topics/topics.ts";
 import type { BoardStatus } from "../../device/transport/envelope.ts";
 import { failureOf } from "./user.fixture.ts";
 
@@ -21,7 +19,7 @@ export function reportOf(board: string, changes: Partial<BoardStatus> = {}, ahea
       leader: null,
       voters: [board],
       learners: [],
-      version: "0.1.0",
+      version: "0.7.0",
       carrier: true,
       ...changes,
     },
@@ -43,22 +41,4 @@ export function messageWithoutLeader(
   return failureOf(() =>
     awaitFirstLeader(silent, "push", { nowUs: () => nowUs, wallUs: () => nowUs, sleep }, () => false),
   );
-}
-
-/** The answer to a Kafka client that requests an election while a member has an older format. */
-export function refusedElection(): string {
-  const topics = Object.assign(new TopicsMachine(), { election: () => ({ leader: 1 }) });
-  Object.defineProperty(topics, "boards", { value: [{ isFenced: false }] });
-  const progress = () => ({ committed: 0, applied: 0 });
-  const host = { machine: () => topics, progress, leader: () => "pi-2", membersFormat: () => 3 };
-  const waits = { until: (_holds: unknown, _untilUs: number, done: () => void) => done() };
-  let answer = "";
-  const respond = (response: object) => {
-    answer = JSON.stringify(response);
-  };
-  electLeaders(
-    { host, waits, nowUs: 0, usedUs: null },
-    { body: { kind: 0, topics: [{ name: "orders", partitions: [0] }] }, respond },
-  );
-  return answer;
 }

@@ -38,13 +38,6 @@ test("a loaded script survives FLUSHALL, a snapshot and a failover, until SCRIPT
   expect([next.call("SCRIPT FLUSH", `SCRIPT EXISTS ${sha}`), [...cluster.cache.entries()].length]).toEqual([[0], 1]);
 });
 
-test("while a member lacks format 6, a loaded script works, but is not logged", async () => {
-  const { cluster, ask } = started();
-  cluster.membersFormat = 5;
-  expect(await ask(["EVALSHA", await ask(["SCRIPT", "LOAD", "return 7"]), "0"])).toBe(7);
-  expect(cluster.log.join()).not.toContain("return 7");
-});
-
 test("loaded scripts take at most an eighth of the cache, and one that is in use stays", async () => {
   const { cluster, ask } = started({ maxmemoryMegabytes: 0.01 });
   const texts = [1, 2, 3].map((number) => `return ${number}`.padEnd(500));

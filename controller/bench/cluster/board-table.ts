@@ -45,8 +45,6 @@ type Entry = {
   /** The latest payload with a status. */
   envelope: StatusEnvelope | null;
   failure?: string | undefined;
-  /** From the latest payload, which may be a will. */
-  formatMax?: number | undefined;
   seenAtMs: number | null;
   readonly knownSinceMs: number;
 };
@@ -119,11 +117,6 @@ export class BoardTable {
     return new Map((await Promise.all(answers)).flat());
   }
 
-  /** The newest format that a board reads; `undefined` if it has not reported one. */
-  formatOf(board: string): number | undefined {
-    return this.#entries.get(board)?.formatMax;
-  }
-
   /** Whether this machine is connected to a broker. */
   isReached(broker: string): boolean {
     return this.#reachedBroker(broker) !== undefined;
@@ -154,7 +147,6 @@ export class BoardTable {
     const isOld = isSameProcess(envelope, latest) ? seq < latest.seq : isRetained && boot < latest.boot;
     // A broker that the board did not reach before it stopped has only an earlier will.
     if (!isOld && (online || envelope.failure !== undefined)) entry.failure = envelope.failure;
-    if (!isOld) entry.formatMax = envelope.formatMax;
     if (status === null || isOld) return;
     entry.envelope = envelope;
     // A retained status does not show when the board was last alive.

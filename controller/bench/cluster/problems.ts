@@ -35,7 +35,7 @@ export function problemsOf(
   const obstacles = obstaclesOf(statuses, spellAny, otherKeys);
   // What the brokers have retained about a board with other keys is outdated.
   const withOurKeys = rows.filter(({ hasOtherKeys }) => !hasOtherKeys);
-  // An earlier release cannot show which cluster its data belongs to.
+  // A release that is too old may not show which cluster its data belongs to.
   const current = rows.filter((row) => !obstacles.some(({ board, kind }) => board === row.board && kind === "tooOld"));
   const closings = [...statuses].flatMap(([board, { closed }]): Problem[] => {
     if (closed === undefined) return [];

@@ -35,7 +35,7 @@ export function askTime(client: Client, board: string): Promise<BoardTime | null
   return ask(client, board, { type: "time" }, readBoardTime);
 }
 
-/** Gives a board this machine's time. Does nothing if it does not answer quickly, or has an earlier release. */
+/** Gives a board this machine's time. Does nothing if it does not answer quickly. */
 export async function giveTime(client: Client, board: string): Promise<void> {
   const askedMs = Date.now();
   const time = await askTime(client, board);

@@ -1,7 +1,6 @@
 import { expect, test } from "vitest";
-import { createMachineHost } from "../../../device/machine/host.ts";
 import { parseBench } from "../../../hardware/bench.ts";
-import { askMetadata, toleranceText, withSharedBrokers } from "./redundancy.ts";
+import { toleranceText, withSharedBrokers } from "./redundancy.ts";
 
 // The nth letter is the machine that runs the broker of the nth board. Only x is no board.
 test.each([
@@ -17,9 +16,4 @@ test.each([
   const bench = parseBench(JSON.stringify({ boards, brokers }), "bench.yaml");
   const voters = boards.map(({ name }) => name);
   expect(toleranceText(withSharedBrokers({ failures: voters.length >> 1, weakTopics: [] }, voters, bench))).toBe(text);
-});
-
-test("given boards of a release without the event log, then they have no topics", async () => {
-  const { error } = createMachineHost({ machines: () => [] }).query("topics", null);
-  expect(await askMetadata({ query: async () => ({ type: "fail", error }) })).toMatchObject({ boards: [] });
 });

@@ -1,6 +1,5 @@
 /** Collects what `canGo` needs from a running cluster, and puts its answers into words. */
 
-import { noMachine } from "../../../device/error-marks.ts";
 import {
   type ClusterState,
   canGo,
@@ -24,8 +23,6 @@ export async function askMetadata(cluster: Queried): Promise<Metadata | string> 
     return metadataFrom(await askBoards(cluster, metadataQuestion.machine, metadataQuestion.query));
   } catch (error) {
     if (!(error instanceof QueryFailure)) throw error;
-    // The first releases have no event log.
-    if (error.message.includes(noMachine(metadataQuestion.machine))) return metadataFrom([]);
     return `The leader does not report where the event log keeps its records: ${error.message}`;
   }
 }

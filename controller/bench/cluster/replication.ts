@@ -6,7 +6,7 @@ import type { Replication } from "../../../hardware/model.ts";
 import { benchCommand } from "../../base/advice.ts";
 import { listed } from "../../base/words.ts";
 
-/** Versions that report no replication can only push. */
+/** A board's kind of replication. The default is push. */
 export function replicationIn({ replication = "push" }: BoardStatus): Replication {
   return replication;
 }
@@ -16,14 +16,9 @@ export function mixedReplication(
   statuses: readonly BoardStatus[],
 ): { readonly what: string; readonly cure: string } | null {
   if (new Set(statuses.map(replicationIn)).size <= 1) return null;
-  const groups = [
-    ["pull", "uses pull", "use pull"],
-    ["push", "uses push", "use push"],
-    [undefined, "runs an older version that can only push", "run an older version that can only push"],
-  ] as const;
-  const each = groups.flatMap(([kind, one, several]) => {
-    const boards = statuses.filter(({ replication }) => replication === kind).map(({ member }) => boardOf(member));
-    return boards.length === 0 ? [] : [`${listed(boards)} ${boards.length === 1 ? one : several}`];
+  const each = (["pull", "push"] as const).map((kind) => {
+    const boards = statuses.filter((status) => replicationIn(status) === kind).map(({ member }) => boardOf(member));
+    return `${listed(boards)} ${boards.length === 1 ? "uses" : "use"} ${kind}`;
   });
   return {
     what: `only boards of the same kind work together, but ${each.join("; ")}`,

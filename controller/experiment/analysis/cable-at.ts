@@ -1,4 +1,4 @@
-/** Relates a board's network interface to a cable of the bench. Boards of earlier releases also report bridges and tunnels. */
+/** Relates a board's network interface to a cable of the bench. Runs of earlier releases also have bridges and tunnels. */
 
 import type { Bench, Cable } from "../../../hardware/bench.ts";
 

@@ -110,7 +110,6 @@ export const catchingSeeds: Readonly<Record<string, number>> = {
   "takes-its-voters-from-a-file": 6,
   "gives-up-on-one-cards-word": 25,
   "doubts-its-card-for-ever": 1,
-  "counts-the-absent-as-updated": 1,
   "restores-its-old-identity": 1,
   "restores-its-old-tokens": 22,
   "recovers-from-any-survivor": 69,

@@ -95,7 +95,7 @@ export function drawScenario(seed: number, replication: Replication = "push"): S
     expect: [],
   };
   const replica: Settings["replica"] = service?.needsRoom === true ? withoutQuota : conditions.replica;
-  const differences = drawDifferences(random.fork("differences"), bench, replica.quotaBytes, durationUs);
+  const differences = drawDifferences(random.fork("differences"), bench, replica.quotaBytes);
   const isPlain = !endsUnderLoad && !isPaper;
   const hardware = {
     drawsIdentity,

@@ -44,7 +44,7 @@ export async function* partitionLines(
     if (log === undefined) throw new Error(notLeader);
     const steps = request.range ? readRange(log, request.range) : readAsLeader(log, () => ledEpoch(replicas, at));
     for await (const { startOffset, batches, unreadable } of steps) {
-      // A controller of version 0.4.0 would not notice the gap.
+      // Only a request with `more` expects gaps.
       if (unreadable !== undefined && request.more === undefined) {
         throw new Error(`The records at offset ${unreadable.fromOffset} cannot be read. Check the board's disk.`);
       }

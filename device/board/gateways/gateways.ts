@@ -40,7 +40,7 @@ export type GatewaysSettings = {
   readonly trustedMs: () => number | null;
   /** The board's replica. Not called before the constructor has returned. */
   readonly replica: () => Replica;
-  readonly links: Pick<Links, "sendToGateway" | "olderBoards">;
+  readonly links: Pick<Links, "sendToGateway">;
   /** Called when clients have sent something. Must call `serve` soon. */
   readonly onInput: () => void;
   /** Called when a gateway has something to do because time has passed, or its HTTP work has ended. Must call `settle` soon. */
@@ -143,8 +143,7 @@ export class Gateways {
   }
 
   #create(enabled: EnabledPort): OpenGateway {
-    const { configuration, keys, logFolder, nowUs, replica, links, onInput, onWake, onLack, withFaults } =
-      this.#settings;
+    const { configuration, keys, logFolder, nowUs, replica, onInput, onWake, onLack, withFaults } = this.#settings;
     const { protocol, settings } = enabled;
     const name = `${configuration.board}.${protocol.name}.${randomBytes(6).toString("hex")}`;
     const createSecret = (): string => randomBytes(16).toString("hex");
@@ -158,10 +157,6 @@ export class Gateways {
       name,
       board: configuration.board,
       machine: (machine) => replica().machines?.machines.get(machine),
-      whyNotUsable: (machine, command = null) => {
-        const members = replica().raft?.configuration;
-        return members === undefined ? null : links.olderBoards.whyNotApplicable({ machine, command }, members);
-      },
       standing: () => standingOf(replica()),
       cluster: () => replica().cluster,
       memoryBytes: memoryBytesHere(),

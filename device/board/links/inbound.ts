@@ -31,7 +31,8 @@ export type InboundHandlers = PeerHandlers & {
   gone(board: BoardId): void;
   /** A board's status has named its own quota. */
   quota(board: BoardId, bytes: number): void;
-  status?(status: StatusEnvelope, isRetained: boolean): void;
+  /** The status of another listed board, from the broker of its inbox. */
+  status?(status: StatusEnvelope, broker: string, isRetained: boolean): void;
   /** A status under this board's own name, from any broker. */
   ownStatus?(status: StatusEnvelope, isRetained: boolean): void;
   /** The status of a board that this one does not list, from any broker. */
@@ -142,7 +143,7 @@ export class Inbound {
       return;
     }
     this.#statuses.set(board, status);
-    handlers.status?.(status, isRetained);
+    handlers.status?.(status, broker, isRetained);
     if (!status.online) handlers.gone(board);
     else this.#peers.expect(board, status.boot, latest !== undefined && !isSameProcess(status, latest));
     if (status.status?.space !== undefined) handlers.quota(board, status.status.space.ownQuotaBytes);

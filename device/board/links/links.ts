@@ -1,6 +1,5 @@
 /** A board's connections to all brokers of the bench. */
 
-import { identityFormat } from "../../cluster-identity.ts";
 import type { AddressedMessage } from "../../gateway/gateway.ts";
 import { formatMax } from "../../machine/labels.ts";
 import { type BrokerConnection, Connection, type ConnectionHandlers, type Published } from "../../mqtt/connection.ts";
@@ -15,18 +14,17 @@ import { encodeEvent } from "../../transport/event-codec.ts";
 import type { GatewayEnvelope } from "../../transport/gateway-codec.ts";
 import { keepAliveSecondsOf } from "../../transport/keep-alive.ts";
 import { PeerOutbox } from "../../transport/lanes/peer-outbox.ts";
-import { signalsFormat } from "../../transport/lanes/signals.ts";
 import type { PeerMessage, Reply } from "../../transport/protocol.ts";
 import { joinReplies } from "../../transport/reply-codec.ts";
 import type { Stamp } from "../../transport/stamp.ts";
-import { encodeStatus } from "../../transport/status-codec.ts";
+import { encodeStatus, stampOf } from "../../transport/status-codec.ts";
 import type { BrokerTime } from "../../transport/time-codec.ts";
 import { type Topics, topicsOf } from "../../transport/topics.ts";
 import type { BoardConfiguration } from "../configuration/configuration.ts";
 import { Inbound } from "./inbound.ts";
 import { InboxAddresses, reachableAddress } from "./inbox-addresses.ts";
-import { OlderBoards, stampOf } from "./older-boards.ts";
 import type { OwnBroker } from "./own-broker.ts";
+import { ReleaseGate } from "./release-gate.ts";
 import { ReplyOutbox } from "./reply-outbox.ts";
 import { ReplyRoutes } from "./reply-routes.ts";
 import { ReplyWindow } from "./reply-window.ts";
@@ -53,15 +51,14 @@ export type LinksSettings = {
   /** Returns the board's current status. */
   readonly status: () => BoardStatus;
   readonly guard: () => Replica["guard"];
-  readonly formatInUse: () => number;
   readonly handlers: LinksHandlers;
 };
 
 /** Callbacks of `Links`. */
 export type LinksHandlers = {
-  peer(messages: readonly PeerMessage[], stamp: Stamp | null): void;
-  /** A running board has published its stamp; `null` for an earlier release. */
-  stamp(board: BoardId, stamp: Stamp | null): void;
+  peer(messages: readonly PeerMessage[], stamp: Stamp): void;
+  /** A running board has published its stamp. */
+  stamp(board: BoardId, stamp: Stamp): void;
   /** A stamp has arrived in a retained status, from a board that is missing from `boards`, or past its board's inbox. */
   overheardStamp(board: BoardId, stamp: Stamp): void;
   /** Another running process has published its stamp under this board's name. */
@@ -81,8 +78,6 @@ export type LinksHandlers = {
   time(time: BrokerTime, isFirstBroker: boolean, ageUsMax: number): void;
   /** A broker cannot be reached. Each reason is reported once for each outage. */
   failed(broker: string, reason: string): void;
-  /** A board's version cannot take a message, which is therefore not sent. */
-  outdated(board: BoardId, reason: string): void;
   /** A board uses the other kind of replication. */
   otherReplication(board: BoardId, reason: string): void;
 };
@@ -108,7 +103,6 @@ type Link = {
  * clients' requests from all brokers, and replies through the broker that delivered the request.
  */
 export class Links {
-  readonly olderBoards: OlderBoards;
   readonly twins: Twins;
   /** What this process has sent to other boards. */
   readonly sent = { payloads: 0, bytes: 0 };
@@ -121,6 +115,7 @@ export class Links {
   readonly #inbound: Inbound;
   readonly #addresses: InboxAddresses;
   readonly #sameReplication: SameReplication;
+  readonly #releases = new ReleaseGate();
   readonly #replies = new ReplyOutbox({
     hasRoom: (via) => this.#hasRoomForReplies(via),
     send: (via, replies) => this.#sendReplies(via, replies),
@@ -153,12 +148,13 @@ export class Links {
       drops,
       nowMs,
       handlers: {
-        status: (status, isRetained) => this.#onStatus(status, isRetained),
+        status: (status, broker, isRetained) => this.#onStatus(status, broker, isRetained),
         unlistedStatus: (status) => {
           handlers.anyStatus(status);
           this.#overhear(status);
         },
         distantStatus: (status, broker, isRetained) => {
+          this.#releases.note(status, broker);
           this.#addresses.note(status, broker);
           // The inbox of a board that has just started may still be out of reach.
           if (!isRetained && (status.stamp?.claim ?? status.stamp?.stray) !== undefined) this.#overhear(status);
@@ -170,11 +166,14 @@ export class Links {
         },
         peer: (messages, from, stamp) => {
           if (!this.#sameReplication.includes(from) || !this.twins.takesPart) return;
+          if (!this.#admits(from, board) && !messages.every(passesAnyRelease)) return;
           this.#peers.received(from, messages);
           handlers.peer(messages, stamp);
         },
         signal: (topic, from, signal) => this.#peers.signal(topic, from, signal),
-        gateway: handlers.gateway,
+        gateway: (envelope) => {
+          if (this.#admits(envelope.from, board)) handlers.gateway(envelope);
+        },
         requests: handlers.requests,
         gone: handlers.gone,
         quota: handlers.quota,
@@ -185,12 +184,6 @@ export class Links {
       },
     });
     this.#inbound = inbound;
-    this.olderBoards = new OlderBoards({
-      machines: settings.machines,
-      abilitiesOf: (other) => (other === board ? { machines: settings.machines, formatMax } : inbound.statusOf(other)),
-      formatInUse: settings.formatInUse,
-      report: handlers.outdated,
-    });
     this.#links = brokers.map(({ name, url }) => this.#open(name, url, inbound));
     const linkTo = new Map(this.#links.map((link) => [link.broker, link]));
     this.#linkToPeer = new Map(
@@ -204,15 +197,12 @@ export class Links {
   /** Sends a message to a board's inbox, in one payload with all others of this turn. It may be lost or overtaken. */
   send(board: BoardId, message: PeerMessage): void {
     if (!this.#sameReplication.includes(board) || !this.twins.takesPart) return;
-    // A stranger of an earlier release would take the entries. One of this version reads the stamp.
-    if (this.#settings.guard()?.strangers.has(board) && !this.#reads(board, identityFormat)) return;
-    const adapted = this.olderBoards.adapt(board, message);
-    if (adapted !== null) this.#peers.send(board, adapted);
+    if (this.#admits(board, board) || passesAnyRelease(message)) this.#peers.send(board, message);
   }
 
   /** Sends a gateway's message to a board's inbox, behind Raft's messages. It may be lost. */
   sendToGateway(protocol: string, message: AddressedMessage): void {
-    if (this.olderBoards.takesGatewayMessages(message.to)) this.#peers.sendToGateway(protocol, message);
+    if (this.#admits(message.to, message.to)) this.#peers.sendToGateway(protocol, message);
   }
 
   /** The route for replies to a client that sent its request through this broker. */
@@ -305,6 +295,7 @@ export class Links {
       down: () => {
         link.awaitsRequests = false;
         this.#addresses.forget(broker);
+        this.#releases.forget(broker);
         handlers.connection(broker, false);
       },
       message: (topic, payload, retained) => {
@@ -356,7 +347,6 @@ export class Links {
       nowMs,
       originFor: (to) => Object.assign(this.#origin(), { connection: this.#linkToPeer.get(to)?.number ?? 0 }),
       stamp: () => guard()?.stamp,
-      isPaced: (to) => this.#reads(to, signalsFormat),
       publish: (topic, to, { text, body }) => {
         const head = Buffer.from(text, "latin1");
         const payload = body === undefined ? head : Buffer.concat([head, body]);
@@ -370,19 +360,22 @@ export class Links {
     });
   }
 
-  #reads(board: BoardId, format: number): boolean {
-    return (this.#inbound.statusOf(board)?.formatMax ?? 0) >= format;
+  /** Whether the release of `peer` lets a message pass through the inbox of `receiver`. */
+  #admits(peer: BoardId, receiver: BoardId): boolean {
+    const link = this.#linkToPeer.get(receiver);
+    return link !== undefined && this.#releases.admits(peer, link.broker);
   }
 
-  #onStatus(status: StatusEnvelope, isRetained: boolean): void {
+  #onStatus(status: StatusEnvelope, broker: string, isRetained: boolean): void {
     const { from, online } = status;
-    const stamp = stampOf(status);
+    // A release before identities has neither a life nor a stamp. Empty boards must not bootstrap a cluster beside its data.
+    const stamp = status.life === undefined ? { member: from, ...withoutIdentity } : stampOf(status);
+    this.#releases.note(status, broker);
     this.#sameReplication.note(status);
     this.#settings.handlers.anyStatus(status);
     if (isRetained) this.#overhear(status);
     // A retained status may be from before all data directories were restored together.
-    if (isRetained || !online) return;
-    if (stamp !== undefined || !this.#reads(from, identityFormat)) this.#settings.handlers.stamp(from, stamp ?? null);
+    if (!isRetained && online && stamp !== undefined) this.#settings.handlers.stamp(from, stamp);
   }
 
   #overhear(status: StatusEnvelope): void {
@@ -449,6 +442,13 @@ export class Links {
   #count(published: Published): void {
     if (published === "congested") this.#settings.drops.count("congested");
   }
+}
+
+const withoutIdentity = { life: 0, founding: null, started: 0, saved: 0 };
+
+/** The notice carries no data. Without it, two old copies of data directories could form a majority that has lost writes. */
+function passesAnyRelease({ type }: PeerMessage): boolean {
+  return type === "wentBack";
 }
 
 /** MQTT 3.1.1 has no reply to a forbidden publication, so a board infers the refusal after this many statuses. */

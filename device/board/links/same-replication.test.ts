@@ -21,9 +21,3 @@ test("given a board of the other kind, then it is reported once, and is left out
   expect([pull, pull, null, { replication: "push" } as const].map(note)).toEqual([false, false, true, true]);
   expect(reasons).toEqual([expect.stringMatching(/^b uses pull replication, and this board uses push/)]);
 });
-
-test("given a board of a version without the setting, then it counts as one that pushes", () => {
-  const [pushing, pulling] = [createBoard("push"), createBoard("pull")];
-  expect([pushing.note({}), pulling.note({})]).toEqual([true, false]);
-  expect(pulling.reasons).toEqual([expect.stringContaining('update it with "adrift deploy b"')]);
-});

@@ -6,7 +6,7 @@
 
 import type { ReplicationKind } from "../../raft/options.ts";
 import type { BoardId } from "../../replica/identity.ts";
-import type { BoardStatus, StatusEnvelope } from "../../transport/envelope.ts";
+import type { StatusEnvelope } from "../../transport/envelope.ts";
 
 /** The boards whose replication differs from this board's, according to their statuses. */
 export class SameReplication {
@@ -27,17 +27,18 @@ export class SameReplication {
 
   /** Call with each status of another board. Reports a difference once for each time that the board comes online. */
   note({ from, status }: StatusEnvelope): void {
-    if (status === null || (status.replication ?? "push") === this.#own) this.#others.delete(from);
+    const theirs = status?.replication ?? this.#own;
+    if (theirs === this.#own) this.#others.delete(from);
     else if (!this.#others.has(from)) {
       this.#others.add(from);
-      this.#report(from, this.#reasonFor(from, status));
+      this.#report(from, this.#reasonFor(from, theirs));
     }
   }
 
-  #reasonFor(board: BoardId, { replication }: BoardStatus): string {
-    const apart = `and this board uses ${this.#own}, so they exchange no messages`;
-    return replication === undefined
-      ? `${board} runs an older version of Adrift, which can only push, ${apart}: update it with "adrift deploy ${board}"`
-      : `${board} uses ${replication} replication, ${apart}: set the same raft.replication in every board.yaml, and restart the changed boards`;
+  #reasonFor(board: BoardId, theirs: ReplicationKind): string {
+    return (
+      `${board} uses ${theirs} replication, and this board uses ${this.#own}, so they exchange no messages: ` +
+      "set the same raft.replication in every board.yaml, and restart the changed boards"
+    );
   }
 }

@@ -102,7 +102,7 @@ export class Twins {
 
 /** 1 if the own cluster has replaced the other process's, -1 for the reverse, and otherwise 0. */
 function compareClusters(own: ClusterIdentity | null, { stamp, formatMax = 0 }: StatusEnvelope): number {
-  // Both processes must come to the same result. Only releases of format 8 let a restored disk win by its identity alone.
+  // Both processes must come to the same result. Only boards of format 8, such as 0.7.0, let a restored disk win by its identity alone.
   if (stamp === undefined || formatMax !== lineageFormat) return 0;
   if (own !== null && directoryRules.replaces(own, stamp.founding)) return 1;
   return stamp.founding !== null && directoryRules.replaces(stamp.founding, own) ? -1 : 0;

@@ -42,9 +42,10 @@ export class ObstacleLog {
     this.#since = new Map();
     const spell = (...words: readonly string[]): string => ["adrift", ...words].join(" ");
     for (const { board, kind, what, cure } of obstaclesOf(statuses, spell, otherKeys)) {
-      // Of the obstacles of other boards, only those that may be this board's fault are logged.
-      const mayBeOwnFault = kind === "otherKeys" || (kind === "unlisted" && !own.boards?.includes(board));
-      if (board !== name && !mayBeOwnFault) continue;
+      // Of the obstacles of other boards, only those are logged that may be this board's fault, or that the other board cannot know of.
+      const isForThisLog =
+        kind === "otherKeys" || kind === "tooOld" || (kind === "unlisted" && !own.boards?.includes(board));
+      if (board !== name && !isForThisLog) continue;
       const reason = `${board}: ${what}. ${cure}`;
       const since = before.get(reason) ?? this.#check;
       this.#since.set(reason, since);

@@ -266,8 +266,7 @@ class TestCluster {
       if (this.nowUs - lastUs > 1_000 * timeoutMs) expired.push(session);
     }
     const timeMs = Math.floor(this.nowUs / 1_000);
-    const command =
-      expired.length === 0 ? null : upkeep.commandFor(expired, timeMs, { ageMs: () => 0, membersFormat: 4 });
+    const command = expired.length === 0 ? null : upkeep.commandFor(expired, timeMs, { ageMs: () => 0 });
     if (command === null) return;
     this.#index += 1;
     this.#host.apply(this.#index, encodeCommand({ kind: "upkeep", machine: "tree", command, timeMs }));

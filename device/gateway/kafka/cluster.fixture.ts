@@ -85,7 +85,6 @@ const machines = () => [new TopicsMachine(), new GroupsMachine()];
 /** The boards `a`, `b` and `c`. Raft's leader is the first that is not cut off. */
 export class TestCluster extends GatewayCluster<TestBoard, TestClient> {
   electionTimeoutMaxUs = 600_000;
-  membersFormat = 4;
   addresses: readonly BoardAddress[] = ["a", "b", "c"].map((board) => ({ board, host: board, port: 9_092 }));
   readonly decompressors: { gzip?: Decompressor } = {};
   readonly a: TestBoard;
@@ -163,7 +162,7 @@ export class TestCluster extends GatewayCluster<TestBoard, TestClient> {
   /** Advances time, and fences silent boards as Raft's leader does. */
   pass(ms: number): void {
     this.advance(ms, (silent) => {
-      const command = this.topics.upkeep.commandFor(silent, 0, { ageMs: () => 0, membersFormat: 4 });
+      const command = this.topics.upkeep.commandFor(silent, 0, { ageMs: () => 0 });
       if (command !== null) this.append({ kind: "upkeep", machine: "topics", command, timeMs: 0 });
       // Only boards that ask for it get a turn, so that a missing deadline fails a test.
       if (command !== null || this.boards.some((board) => this.#hasInput(board))) this.settle();
@@ -204,7 +203,6 @@ export class TestCluster extends GatewayCluster<TestBoard, TestClient> {
     return {
       ...this.commonHost(name, parts.machines),
       name: `${name}.kafka.${this.#boots}`,
-      membersFormat: () => this.membersFormat,
       standing: () => (leader() === null ? "none" : leader() === name ? "leader" : "follower"),
       cluster: () => ({ voters: 3, stateBytes: 0, quotaBytes: 1e9, electionTimeoutMaxUs: this.electionTimeoutMaxUs }),
       wallMs: () => 1_700_000_000_000 + Math.floor(this.nowUs / 1_000),

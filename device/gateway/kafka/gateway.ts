@@ -3,13 +3,12 @@
  * board's partitions and the coordinator of groups, and takes their commands to Raft's leader.
  */
 
-import { drainFormat, type TopicsCommand } from "../../machine/topics/index.ts";
+import type { TopicsCommand } from "../../machine/topics/index.ts";
 import { BoardPartitions, type Partitions, type PartitionsHost, slownessOf } from "../../partitions/index.ts";
 import { type Logs, type LogsOptions, openLogs } from "../../partitions/log/index.ts";
 import { inheritanceOf, onlyCopiesOf, type RemovalRules } from "../../removal/index.ts";
 import type { Inheritance } from "../../storage/disk.ts";
 import type { Reply, Request } from "../../transport/protocol.ts";
-import { hasFormat6 } from "../formats.ts";
 import type { AddressedMessage, Gateway, GatewayEffects, GatewayMessage, Peer } from "../gateway.ts";
 import { Calls, laneRequests } from "./calls.ts";
 import { Connections } from "./connections/index.ts";
@@ -91,8 +90,7 @@ export class KafkaGateway implements Gateway {
       ...host,
       handlers: createHandlers(context, this.#fetches, this.#groups),
       onRequest: () => {
-        // A request that is turned away during an update must not start the event log afterwards.
-        if (context.usedUs === null && (host.whyNotUsable?.("topics") ?? null) === null) context.usedUs = context.nowUs;
+        context.usedUs ??= context.nowUs;
       },
       onClosed: (id) => {
         this.#fetches.disconnected(id);
@@ -238,13 +236,10 @@ export class KafkaGateway implements Gateway {
     });
   }
 
-  /** Adds to a command what the members' formats allow. */
+  /** Adds the fields without which a command has the effect that it had in earlier formats. */
   #completed(command: TopicsCommand): TopicsCommand | null {
-    const { host } = this.#context;
-    if (command.op === "register")
-      return withCluster(this.#context, hasFormat6(host) ? { ...command, holdsElr: true } : command);
-    const canReassign = (host.membersFormat?.() ?? drainFormat) >= drainFormat;
-    return command.op === "remove" && canReassign ? { ...command, reassigns: true } : command;
+    if (command.op === "register") return withCluster(this.#context, { ...command, holdsElr: true });
+    return command.op === "remove" ? { ...command, reassigns: true } : command;
   }
 
   #reportLostDisk(disk: string): void {

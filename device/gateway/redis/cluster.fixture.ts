@@ -2,7 +2,6 @@
 
 import { CacheMachine } from "../../machine/cache/index.ts";
 import { createMachineHost, type MachineHost } from "../../machine/host.ts";
-import { formatOf } from "../../machine/labels.ts";
 import { createMachines } from "../../machine/machines.ts";
 import { Tree } from "../../machine/tree/index.ts";
 import { createRandom } from "../../random.ts";
@@ -35,10 +34,6 @@ const addresses = ["a", "b", "c"].map((board) => ({ board, host: `${board}.test`
 export class TestCluster extends GatewayCluster<TestBoard> {
   /** The memory of the boards that are restarted from now on. */
   memoryBytes = Number.POSITIVE_INFINITY;
-  /** Why the cache cannot be used: a member must be updated. */
-  obstacle: string | null = null;
-  /** The newest format that all members read. */
-  membersFormat = 6;
   removedBoards: readonly string[] = [];
   /** What the boards that are restarted from now on have for scripts. */
   scripting: Pick<GatewayHost, "sha1" | "startThread"> = {};
@@ -169,11 +164,7 @@ export class TestCluster extends GatewayCluster<TestBoard> {
     return {
       ...this.commonHost(name, machines),
       name: `${name}.redis.${this.#boots}`,
-      whyNotUsable: (machine, command = null) =>
-        this.obstacle ?? (formatOf(machine, command) > this.membersFormat ? "c needs an update" : null),
       removedBoards: () => this.removedBoards,
-      membersFormat: () => this.membersFormat,
-      founding: () => "0123456789abcdef",
       ...this.scripting,
       standing: () => "follower",
       cluster: () => ({

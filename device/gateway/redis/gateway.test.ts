@@ -33,15 +33,6 @@ describe("the election", () => {
     expect(boardsOf(cluster)).toMatch(/^b . .$/);
   });
 
-  test("a request that is refused during an update does not start the cache afterwards", () => {
-    const cluster = new TestCluster();
-    cluster.obstacle = "c runs an older version";
-    expect(cluster.connect().call("SET k 1")).toMatchObject({ text: expect.stringContaining(cluster.obstacle) });
-    cluster.obstacle = null;
-    cluster.pass(3_000);
-    expect(cluster.log).toEqual([]);
-  });
-
   test("an idle cache logs nothing", () => {
     const { cluster } = started();
     const { length } = cluster.log;

@@ -35,11 +35,8 @@ export class RedisGateway implements Gateway {
       ...host,
       server: this.#connections,
       rules,
-      holdUs: () => {
-        // The very first election is no time between two leaders. It does not begin while a board needs an update.
-        if (!this.#cache.hasHadLeader) return (host.whyNotUsable?.("cache") ?? null) === null ? holdUs : 0;
-        return settings.between === "wait" ? holdUs : 0;
-      },
+      // The very first election is no time between two leaders.
+      holdUs: () => (!this.#cache.hasHadLeader || settings.between === "wait" ? holdUs : 0),
     });
   }
 

@@ -5,7 +5,6 @@ import { TestCluster } from "./cluster.fixture.ts";
 test.each([
   ["is applied", 0, {}],
   ["gets no answer", 1, { answersCommands: false }],
-  ["may reach a leader of an earlier release", 1, { membersFormat: 6 }],
 ])("given a write that %s, then %i reports follow", (_what, reports, conditions) => {
   const cluster = new TestCluster();
   const client = cluster.connect();

@@ -73,7 +73,7 @@ export class Activity<Connection extends ActiveSession> {
     this.record(connection, nowUs);
   }
 
-  /** Notes a write, which is reported only if it takes long. The leader must be of a release that notes writes. */
+  /** Notes a write, which is reported only if it takes long. The leader counts the write itself. */
   recordWrite(connection: Connection, nowUs: number): void {
     const dueUs = this.#writing.get(connection)?.dueUs ?? nowUs + (1_000 * this.#limits.sessionTimeoutMsMin) / 20;
     if (nowUs >= this.#renewAtUs && this.#hasWatches()) this.record(connection, nowUs);

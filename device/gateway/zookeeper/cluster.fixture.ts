@@ -46,7 +46,6 @@ export class TestCluster {
   answersCommands = true;
   /** While `false`, queries to the leader are lost, including reports of active sessions. */
   answersQueries = true;
-  membersFormat = 7;
   /** The number of queries that the gateways have sent. */
   queries = 0;
   readonly log: string[] = [];
@@ -76,7 +75,6 @@ export class TestCluster {
         standing: () => (name === boards[0] ? "leader" : "follower"),
         linearizableReads,
         hasTime,
-        membersFormat: () => this.membersFormat,
         ...(rules === undefined ? {} : { rules }),
         ...(isCongested === undefined ? {} : { isCongested }),
       });

@@ -131,7 +131,7 @@ export class ZooKeeperGateway implements Gateway {
       else if (step.sessionChange !== null) this.#connections.close(connection, "sessionEnded");
     }
     for (const connection of touched) {
-      if (this.#writesAreNoted()) this.#activity.written(connection, sentUs);
+      this.#activity.written(connection, sentUs);
       this.#processor.resume(connection);
     }
     this.#processor.resumeSynced();
@@ -215,14 +215,9 @@ export class ZooKeeperGateway implements Gateway {
   }
 
   #recordActivity(connection: Connection, body: RequestBody, nowUs: number): void {
-    if (isWrite(body) && this.#writesAreNoted()) this.#activity.recordWrite(connection, nowUs);
-    else if (isWrite(body) || body.kind === "ping") this.#activity.record(connection, nowUs);
+    if (isWrite(body)) this.#activity.recordWrite(connection, nowUs);
+    else if (body.kind === "ping") this.#activity.record(connection, nowUs);
     else this.#activity.recordRead(connection, nowUs);
-  }
-
-  /** Whether any leader counts a write as activity of its session. Releases before format 7 count only reports. */
-  #writesAreNoted(): boolean {
-    return (this.#settings.membersFormat?.() ?? 7) >= 7;
   }
 
   /** Opens a session, or takes over an existing one. */

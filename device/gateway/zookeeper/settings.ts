@@ -6,7 +6,7 @@ import type { GatewayRules } from "./rules.ts";
 
 /** Settings of a gateway. Without the optional parts of a host, it is never congested and always has time. */
 export type GatewaySettings = Pick<GatewayHost, "name" | "random" | "standing"> &
-  Partial<Pick<GatewayHost, "isCongested" | "hasTime" | "figures" | "warn" | "membersFormat" | "onLack">> & {
+  Partial<Pick<GatewayHost, "isCongested" | "hasTime" | "figures" | "warn" | "onLack">> & {
     /** The current tree of this board. */
     readonly tree: () => Tree;
     /** Creates a secret of 32 hexadecimal digits, with which a client can resume its session. */

@@ -1,4 +1,4 @@
-/** The effect of a removal before format 8. Stored logs, and members of earlier releases, must arrive at the same state. */
+/** The effect of a removal before format 8. Stored logs must arrive at the same state. */
 
 import type { TopicSettings } from "./settings.ts";
 import type { Board, Partition } from "./state.ts";

@@ -30,7 +30,6 @@ export class Endings {
 
   /** The nodes that the leader should remove now. Each call scans only a batch of nodes, since there may be a million. */
   find(timeMs: number, leader: LeaderView, lastZxid: number): Removals {
-    const isMeasured = leader.membersFormat >= measuredFormat;
     const remove: string[] = [];
     let isTimed = false;
     for (let seen = 0, bytes = 0; seen < nodesPerScan && bytes < removalBytesMax; seen += 1) {
@@ -41,12 +40,11 @@ export class Endings {
       }
       const node = this.#removable(path);
       if (node === null || !this.#hasLivedItsTime(path, node, timeMs, leader, lastZxid)) continue;
-      if (!isMeasured && !hasEndedByClocks(node, timeMs)) continue;
       remove.push(path);
       bytes += path.length;
       isTimed ||= node.lifetime.kind !== "container";
     }
-    return isMeasured && isTimed ? { remove, unchangedSince: lastZxid } : { remove };
+    return isTimed ? { remove, unchangedSince: lastZxid } : { remove };
   }
 
   /** Whether a node that the leader's entry names is removed. Other entries may have changed it meanwhile. */

@@ -12,7 +12,7 @@ function bench(tree = new Tree(), firstIndex = 1) {
   let index = firstIndex - 1;
   /** The true time of each entry. The leader's wall clock shows `aheadMs` more. */
   const timesMs = new Map<number, number>();
-  const leader = { aheadMs: 0, membersFormat: 4 };
+  const leader = { aheadMs: 0 };
   const apply = (steps: readonly Step[], { client = "c", timeMs = 0 } = {}): TreeCommandResult => {
     index += 1;
     timesMs.set(index, timeMs);
@@ -243,12 +243,14 @@ describe("nodes that end by themselves", () => {
     expect(tree.nodes.get("/t")).toMatchObject({ data: "x" });
   });
 
-  test("given a member of format 3, then a node ends by an entry that it applies alike, and not early", () => {
-    const { tree, leader, step, maintain } = bench();
+  test("given a stored entry of format 3, then a node ends by the entry's time, and not early", () => {
+    const { tree, step } = bench();
     step(create("/t", { kind: "ttl", ttlMs: 1_000 }));
-    Object.assign(leader, { membersFormat: 3, aheadMs: 1e9 });
-    expect(maintain(1_000)).toBeNull();
-    expect(maintain(1_001)).toEqual({ expire: [], remove: ["/t"] });
+    const end = (index: number, timeMs: number) =>
+      tree.upkeep.apply({ expire: [], remove: ["/t"] }, { index, timeMs, client: "" });
+    end(2, 1_000);
+    expect(tree.nodes.get("/t")).toBeDefined();
+    end(3, 1_001);
     expect(tree.nodes.get("/t")).toBeUndefined();
   });
 });

@@ -106,7 +106,6 @@ export class Cluster {
       raft: { role: "leader", term: 1, commitIndex: 1, termAt: () => 1, propose },
       machines: createMachineHost({ machines: () => [this.controller] }),
       clock: { monotonicUs: () => this.nowUs, wallMs: () => this.nowUs / 1_000 },
-      membersFormat: () => Infinity,
       rules: upkeepRules,
     });
     this.start(...names);

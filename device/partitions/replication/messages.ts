@@ -15,7 +15,7 @@ export type Fetch = {
   /** Whether the follower has waited long. If the round was answered, an empty response then reveals the loss. */
   readonly isOverdue: boolean;
   readonly parts: readonly FetchPart[];
-  /** Present if the follower's disk would take no records as a leader's. Earlier releases neither send nor read it. */
+  /** Present if the follower's disk would take no records as a leader's. */
   readonly isFull?: true;
 };
 

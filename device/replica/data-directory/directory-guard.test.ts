@@ -190,7 +190,7 @@ function countsEmptyDirectory({ replica, pass }) {
   return replica.status.role === "candidate";
 }
 
-test.each([stampOf({}), stampOf({ founding: null }), null])(
+test.each([stampOf({}), stampOf({ founding: null })])(
   "given a running directory with data and the stamp %j, then empty directories bootstrap no cluster until it is gone",
   (stamp) => {
     const board = startBoard("pi-1", boards);

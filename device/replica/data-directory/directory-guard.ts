@@ -18,7 +18,6 @@ import { boardOf } from "../../transport/message-codec.ts";
 import type { PeerMessage, WentBack } from "../../transport/protocol.ts";
 import type { Stamp } from "../../transport/stamp.ts";
 import type { BoardId } from "../identity.ts";
-import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
 import type { Doubts } from "./doubts.ts";
 import { IdentityAgreement } from "./identity-agreement.ts";
@@ -58,13 +57,8 @@ export class DirectoryGuard {
   /** The exclusion that is stored, or on its way to the disk. */
   #exclusion: Exclusion;
 
-  constructor(
-    raft: Raft,
-    { boot, storage, witness, doubts }: OwnDirectory,
-    formats: MemberFormats,
-    settings: ReplicaSettings,
-  ) {
-    this.identity = new IdentityAgreement(raft, settings, formats, storage.founding);
+  constructor(raft: Raft, { boot, storage, witness, doubts }: OwnDirectory, settings: ReplicaSettings) {
+    this.identity = new IdentityAgreement(raft, settings, storage.founding);
     this.doubts = doubts;
     this.removal = new Removal(raft, storage, witness, settings);
     this.successors = new Successors(raft, storage, settings);
@@ -127,9 +121,8 @@ export class DirectoryGuard {
     return !this.#hasInitialMembers && this.#raft.configurationIndex === 0;
   }
 
-  /** Checks another board's stamp. `null`: it runs an earlier release. */
-  check(board: BoardId, stamp: Stamp | null): "fits" | "foreign" | "outdated" {
-    const theirs = stamp ?? { member: board, life: 0, founding: null, started: 0, saved: 0 };
+  /** Checks another board's stamp. */
+  check(board: BoardId, theirs: Stamp): "fits" | "foreign" | "outdated" {
     if (this.doubts.exist) this.doubts.contact(board, theirs.life);
     if (!this.noteReports(board, theirs)) {
       this.#noteStranger(board, theirs);
@@ -138,7 +131,7 @@ export class DirectoryGuard {
     this.strangers.delete(board);
     this.#replacedStrangers.delete(board);
     if (this.#raft.lastIndex === 0) this.#noteData(board, theirs);
-    if (stamp !== null && !this.#isUpToDate(board, stamp)) return "outdated";
+    if (!this.#isUpToDate(board, theirs)) return "outdated";
     this.successors.notePeer(board, theirs);
     return "fits";
   }
@@ -172,11 +165,11 @@ export class DirectoryGuard {
   }
 
   /** Whether the core may get a message from a data directory with this stamp. */
-  admits(message: PeerMessage, stamp: Stamp | null): boolean {
+  admits(message: PeerMessage, stamp: Stamp): boolean {
     const fit = this.check(boardOf(message.from), stamp);
     if (fit !== "fits") return fit === "outdated" && isProbe(message);
     if (this.replacedBy !== null || this.#wouldJoinReplaced(stamp)) return false;
-    if (stamp?.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
+    if (stamp.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty directories must not bootstrap a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#withData.size === 0 || settledIdOf(this.identity.founding) !== null;
     // A directory from a later release than this cluster is no initial member of it, even if an edited `board.yaml` lists it.
@@ -212,8 +205,8 @@ export class DirectoryGuard {
   }
 
   /** Whether this data directory has no cluster yet, and the sender's has a successor. */
-  #wouldJoinReplaced(stamp: Stamp | null): boolean {
-    return !this.#isReplaceable && this.successors.hasSeenSuccessorOf(stamp?.founding ?? null);
+  #wouldJoinReplaced(stamp: Stamp): boolean {
+    return !this.#isReplaceable && this.successors.hasSeenSuccessorOf(stamp.founding);
   }
 
   #noteData(board: BoardId, { founding, isBlank }: Stamp): void {

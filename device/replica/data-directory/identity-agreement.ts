@@ -11,17 +11,15 @@
  * received a3f before its election, it would have kept and settled that ID.
  */
 
-import { type ClusterIdentity, identityFormat, settledIdOf } from "../../cluster-identity.ts";
+import { type ClusterIdentity, settledIdOf } from "../../cluster-identity.ts";
 import { encodeCommand } from "../../machine/log-command.ts";
 import type { LogIndex, Raft, Term } from "../../raft/index.ts";
-import type { MemberFormats } from "../member-formats.ts";
 import type { ReplicaSettings } from "../settings.ts";
 
 /** The identity during one boot. */
 export class IdentityAgreement {
   readonly #raft: Raft;
   readonly #settings: ReplicaSettings;
-  readonly #formats: MemberFormats;
   /** It may not be durable yet. The id of a settled one never changes. */
   #founding: ClusterIdentity | null;
   #isUnsaved = false;
@@ -30,8 +28,7 @@ export class IdentityAgreement {
   /** The first entry of that term that was sent only with the identity; `null` while there is none. */
   #settlingIndex: LogIndex | null = null;
 
-  constructor(raft: Raft, settings: ReplicaSettings, formats: MemberFormats, stored: ClusterIdentity | null) {
-    this.#formats = formats;
+  constructor(raft: Raft, settings: ReplicaSettings, stored: ClusterIdentity | null) {
     this.#raft = raft;
     this.#settings = settings;
     this.#founding = stored;
@@ -57,15 +54,10 @@ export class IdentityAgreement {
   /** Call before each drain of the core. A leader draws the identity, and settles it. */
   lead(): void {
     const raft = this.#raft;
-    if (raft.role !== "leader" || settledIdOf(this.#founding) !== null) return;
+    if (raft.role !== "leader" || !this.#settings.memberRules.needsIdentity(this.#founding)) return;
     const isJustElected = raft.term !== this.#ledTerm;
     this.#ledTerm = raft.term;
     if (isJustElected) this.#settlingIndex = null;
-    // A member of an earlier release would acknowledge entries without storing the identity.
-    if (this.#formats.common() < identityFormat) {
-      this.#settlingIndex = null;
-      return;
-    }
     const { isTentative: _, ...settled } = this.#founding ?? this.#draw(isJustElected && raft.termAt(1) === raft.term);
     this.#settlingIndex ??= isJustElected ? raft.lastIndex : this.#proposeAnything();
     if (this.#settlingIndex === null) return;

@@ -34,13 +34,12 @@ test.each([
 
 test.each([
   ["d", "unlisted", /board.yaml of a, b.*members add d/, { a: leads, b: {}, d: blank }],
-  ["d", "unlisted", /leader's release/, { a: { ...leads, boards: undefined }, d: blank }],
   ["c", "unlisted", /is a member.*of b,.*members remove c/, { a: leads, b: { boards: ["a", "b"] } }],
   ["c", "removed", /members add c/, { a: withoutC, c: {} }],
   ["c", "removed", /serves no client/, { c: { isRemoved: true } }],
   ["a", "replaced", /cluster of b.*untouched.*"recover --from a"/, { a: { replacedBy: "b" } }],
   ["c", "demoted", /members add c/, { a: { ...withoutC, learners: ["c"] }, c: {} }],
-  ["c", "tooOld", /deploy c/, { a: { ...leads, strangers: ["c"], tooOld: ["c"] }, c: {} }],
+  ["c", "tooOld", /version 0.6.0.*"deploy"/, { a: { ...leads, version: "0.7.0" }, c: { version: "0.6.0" } }],
   ["a", "majorityAbsent", /b, c cannot be reached.*Start/, { a: {} }],
   ["a", "majorityAbsent", /and c cannot/, { a: {}, b: { ...blank, member: "b#2" } }],
   ["a", "majorityAbsent", /b, c cannot vote.*recover/, { a: {}, b: { doubtedBy: ["a"] } }],

@@ -1,7 +1,9 @@
 /** Why boards do not take part, and the cures, according to their statuses. Boards log these, and the controller prints them. */
 
+import { printable } from "../../printable.ts";
 import type { BoardStatus } from "../../transport/envelope.ts";
 import { boardOf } from "../../transport/message-codec.ts";
+import { isTooOld } from "../../transport/releases.ts";
 import type { BoardId } from "../identity.ts";
 
 /** What keeps a board from taking part. The texts stay the same while the situation does. */
@@ -64,7 +66,7 @@ export function obstaclesOf(statuses: Statuses, spell: Spell, otherKeys: readonl
     const [best] = peers.toSorted((one, other) => rank(other) - rank(one) || other.lastIndex - one.lastIndex);
     if (best === undefined) return [];
     const view = { board, own: statuses.get(board), statuses, peers, best, otherKeys, spell };
-    const found = ofSuccessor(view) ?? ofDirectory(view) ?? ofVersion(view) ?? ofMembership(view) ?? ofMajority(view);
+    const found = ofSuccessor(view) ?? ofDirectory(view) ?? ofRelease(view) ?? ofMembership(view) ?? ofMajority(view);
     if (found === null) return [];
     const { kind, what, cure, lastResort } = found;
     const mayGiveUp = lastResort !== undefined && otherKeys.length === 0;
@@ -122,10 +124,10 @@ function ofDirectory({ own, best, spell }: View): Found {
   return { kind: "doubted", what, cure, lastResort };
 }
 
-function ofVersion({ board, own, statuses, spell }: View): Found {
-  if (own === undefined || ![...statuses.values()].some(({ tooOld }) => tooOld?.includes(board))) return null;
-  const what = "its release is too old to follow this cluster";
-  return { kind: "tooOld", what, cure: `Update it with "${spell("deploy", board)}". It keeps its data.` };
+function ofRelease({ own, spell }: View): Found {
+  if (own === undefined || !isTooOld(own)) return null;
+  const what = `it runs version ${printable(own.version)}, with which boards of this release exchange no messages`;
+  return { kind: "tooOld", what, cure: `Update it with "${spell("deploy")}". It keeps its data.` };
 }
 
 function ofMembership({ board, own, peers, best, spell }: View): Found {
@@ -148,10 +150,6 @@ function ofMembership({ board, own, peers, best, spell }: View): Found {
     const what = `it ${isMember ? "is a member, but" : "cannot join, because it"} is missing from ${where}, where its messages are dropped`;
     const otherwise = isMember ? `Or remove it with "${spell("members", "remove", board)}"` : `On a rack, run ${add}`;
     return { kind: "unlisted", what, cure: `${list}. ${otherwise}.` };
-  }
-  if (!isMember && best.role === "leader" && best.boards === undefined) {
-    const what = "it has not been admitted, and the leader's release does not report which boards it lists";
-    return { kind: "unlisted", what, cure: `${list}.` };
   }
   if (!isPinned) return null;
   return {

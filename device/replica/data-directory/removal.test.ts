@@ -95,16 +95,15 @@ test("given another board's removal, then the stamp names it only when it is com
   expect(board.replica.guard.stamp.removed).toEqual({ boards: ["pi-3"], index: 2, term: 1 });
 });
 
-test("given a report, then the board serves until one write has stored it, whatever the members' formats", () => {
+test("given a report, then the board serves until one write has stored it", () => {
   const { replica, disk } = startFollower();
-  replica.formats.common = () => 7;
   disk.journal.length = 0;
   replica.stampReported("pi-2", reporting);
   expect(replica.whyNotServing).toBeNull();
   disk.settle();
   expect([replica.waiting, disk.journal]).toEqual([{ isRemoved: true }, ["replace boot"]]);
   const restarted = startBoard("pi-1", boards, disk).replica;
-  expect([restarted.formats.inUse(), restarted.waiting]).toEqual([7, { isRemoved: true }]);
+  expect(restarted.waiting).toEqual({ isRemoved: true });
 });
 
 test("given the entry of its own removal, then the board serves until that is durable", () => {
@@ -139,7 +138,6 @@ test("given a report that arrives while the disk is read, then it counts from th
   const peersDisk = new MemoryDisk();
   const { replica, disk } = startBoard("pi-1", boards, startFollower().disk, undefined, { peersDisk });
   replica.stampReported("pi-2", reporting);
-  replica.stampReported("pi-3", null);
   peersDisk.settle();
   disk.settle();
   expect(replica.waiting).toEqual({ isRemoved: true });

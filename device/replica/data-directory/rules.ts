@@ -62,6 +62,11 @@ function hasGoneBack(startedWith: number, savedBefore: number): boolean {
   return startedWith < savedBefore;
 }
 
+/** A leader gives its cluster an identity, even if the data is from a release that had none. */
+function needsIdentity(founding: ClusterIdentity | null): boolean {
+  return settledIdOf(founding) === null;
+}
+
 /** Every later leader has a committed entry, and so the identity that was sent with it. */
 function maySettleIdentity(sentWithIndex: LogIndex, commitIndex: LogIndex): boolean {
   return commitIndex >= sentWithIndex;
@@ -82,11 +87,6 @@ function hasClaimEnded(silentUs: number, goneUs: number): boolean {
   return silentUs > goneUs;
 }
 
-/** A member that has not reported its format may run any release that could follow so far. */
-function formatOfMember(reported: number | undefined, inUse: number): number {
-  return reported ?? inUse;
-}
-
 /** The rules by name. They are part of `memberRules`. */
 export const directoryRules = {
   isSameCluster,
@@ -96,9 +96,9 @@ export const directoryRules = {
   exclusionInEffect,
   isOutnumbered,
   hasGoneBack,
+  needsIdentity,
   maySettleIdentity,
   foundersOf,
   mayGiveUpData,
   hasClaimEnded,
-  formatOfMember,
 } as const;

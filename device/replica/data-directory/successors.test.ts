@@ -1,6 +1,7 @@
 import { expect, test } from "vitest";
 import { type ClusterIdentity, lineageOf } from "../../cluster-identity.ts";
 import { contentLabels } from "../../machine/labels.ts";
+import { decodeBootRecord } from "../../storage/boot-record.ts";
 import { formatStorage } from "../../storage/index.ts";
 import { MemoryDisk } from "../../storage/memory-disk.fixture.ts";
 import { startBoard } from "../board.fixture.ts";
@@ -169,10 +170,10 @@ test("given a restored only voter that has had clients, then it claims a quorum,
 });
 
 test("given a board that has joined the successor, then it stores format 8, and serves among a majority of old boards", () => {
-  const { replica } = startMemberOf(successor);
+  const { replica, disk } = startMemberOf(successor);
   replica.stampReported("pi-2", stampOf("pi-2", successor));
   for (const board of ["pi-3", "pi-5"]) replica.stampReported(board, stampOf(board, old));
-  expect([replica.formats.inUse(), replica.whyNotServing]).toEqual([8, null]);
+  expect([decodeBootRecord(disk.files.get("boot")).label, replica.whyNotServing]).toEqual([8, null]);
 });
 
 test("given a board that has joined with an earlier release, then it takes the lineage after its update", () => {

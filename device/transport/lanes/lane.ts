@@ -22,8 +22,6 @@ export type Parcel = {
 export type LaneSettings = {
   readonly delayMsMax: number;
   readonly publish: (payload: Payload) => void;
-  /** Whether the receiver knows signals. An earlier release gets each payload whole and at once. */
-  readonly isPaced: () => boolean;
 };
 
 /** So many lanes can begin at once on the slowest link, and still keep `delayMsMax`. */
@@ -100,14 +98,13 @@ export class Lane {
   /** Sends what the window allows, and asks for a receipt before it is full. */
   advance(nowMs: number): void {
     if (this.#waiting.length === 0 && 4 * (this.#sent - this.#asked) < this.windowBytesMin) return;
-    const isPaced = this.#settings.isPaced();
     for (let next = this.#waiting[0]; next !== undefined; next = this.#waiting[0]) {
-      const roomBytes = isPaced ? this.#roomBytes(nowMs) : Number.POSITIVE_INFINITY;
+      const roomBytes = this.#roomBytes(nowMs);
       if (roomBytes <= 0) break;
       this.#send(next, Math.max(roomBytes, pieceBytesMin), nowMs);
     }
     this.#blockedMs = this.#waiting.length === 0 ? null : (this.#blockedMs ?? nowMs);
-    if (!isPaced || nowMs - (this.#blockedMs ?? nowMs) > silenceMsMax) this.#startOver();
+    if (nowMs - (this.#blockedMs ?? nowMs) > silenceMsMax) this.#startOver();
     else if (this.#needsReceipt(nowMs)) this.#settings.publish({ text: encodeSignal({ mark: this.#mark(nowMs) }) });
   }
 

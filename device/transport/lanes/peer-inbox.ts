@@ -11,8 +11,7 @@ import { isSignal, type Signal, SignalReader } from "./signals.ts";
 
 /** Callbacks for valid payloads. */
 export type PeerHandlers = {
-  /** An earlier release has no stamp. */
-  peer(messages: readonly PeerMessage[], from: string, stamp: Stamp | null): void;
+  peer(messages: readonly PeerMessage[], from: string, stamp: Stamp): void;
   gateway?(envelope: GatewayEnvelope): void;
   signal?(topic: PeerTopic, from: string, signal: Signal): void;
 };
@@ -63,10 +62,11 @@ export class PeerInbox {
     const { board, handlers, nowMs, textOf } = this.#settings;
     const decoded = decodePeer(textOf(payload), { from, to: board });
     if (!decoded.ok) return decoded.reason;
+    const { messages, stamp, sent, receipt } = decoded.value;
+    if (stamp === undefined) return "malformed";
     // Later payloads have overtaken the pieces, which take as long as the link needs.
     const refused = wasInPieces ? null : this.#gates.raft.accept(decoded.value, nowMs(), payload.length);
     if (refused !== null) return refused;
-    const { messages, stamp = null, sent, receipt } = decoded.value;
     if (sent !== undefined) handlers.signal?.(topic, from, { sent });
     if (receipt !== undefined) handlers.signal?.(topic, from, { receipt });
     handlers.peer(messages, from, stamp);

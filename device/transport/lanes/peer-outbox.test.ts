@@ -17,7 +17,7 @@ function append(...sizes: number[]) {
 }
 
 /** The boards `a` and `b`. Payloads stay on the cable until `deliver`. */
-function connect(isPaced = true) {
+function connect() {
   const link = { nowMs: 0, cable: [], received: [], flushes: [], seq: 0 };
   const nowMs = () => link.nowMs;
   const [a, b] = ["a", "b"].map((from) => {
@@ -25,8 +25,7 @@ function connect(isPaced = true) {
       timers: defaultRaftOptions,
       nowMs,
       originFor: () => ({ from, boot: 1, connection: 1, seq: ++link.seq }),
-      stamp: () => undefined,
-      isPaced: () => isPaced,
+      stamp: () => ({ member: from, life: 1, founding: null, started: 0, saved: 0 }),
       publish: (topic, _to, { text, body = Buffer.of() }) =>
         link.cable.push({ topic, from, bytes: Buffer.concat([Buffer.from(text), body]) }),
       atEndOfTurn: (flush) => link.flushes.push(flush),
@@ -127,12 +126,6 @@ test("given messages of a gateway, then they keep their order, and those beyond 
   for (const size of [300_000, 0, 9_000_000, 7])
     outbox.sendToGateway("p", { to: "b", header: 1, body: Buffer.alloc(size) });
   expect(deliver()).toEqual(["congested", 300_000, 0, 7]);
-});
-
-test("given a receiver of an earlier release, then it gets whole payloads and no signal", () => {
-  const { link, send } = connect(false);
-  send(append(1_000_000));
-  expect(link.cable.map(({ bytes }) => bytes.toString("latin1", 0, 7))).toEqual(['{"v":1,']);
 });
 
 test.each([

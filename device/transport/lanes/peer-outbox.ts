@@ -24,8 +24,6 @@ export type PeerOutboxSettings = {
   /** The origin of the next payload to a board. */
   readonly originFor: (to: string) => Pick<PeerEnvelope, "from" | "boot" | "seq" | "connection">;
   readonly stamp: () => Stamp | undefined;
-  /** Whether a board knows the signals of lanes. */
-  readonly isPaced: (to: string) => boolean;
   readonly publish: (topic: PeerTopic, to: string, payload: Payload) => void;
   /** Calls `flush` at the end of this turn. */
   readonly atEndOfTurn: (flush: () => void) => void;
@@ -153,7 +151,6 @@ export class PeerOutbox {
       new Lane({
         delayMsMax: this.#delayMsMax,
         publish: (payload) => this.#settings.publish(topic, board, payload),
-        isPaced: () => this.#settings.isPaced(board),
       });
     const peer = { raft: laneOf("raft"), gateway: laneOf("gateway"), repetitions: new Repetitions(), ready: [] };
     this.#peers.set(board, peer);

@@ -1,5 +1,5 @@
 /**
- * The payloads by which a lane paces itself. They share the topic of its other payloads, and only boards of format 6 get them.
+ * The payloads by which a lane paces itself. They share the topic of its other payloads.
  *
  *     {"v":6,"mark":81920}                              asks for a receipt
  *     {"v":6,"mark":98304,"at":0,"size":1400000}        the same; after a line feed follows a piece of a larger payload
@@ -17,16 +17,13 @@ import { Fields, parseObject } from "../fields.ts";
 import { validated } from "../payload.ts";
 import { peerBytesMax } from "../peer-codec.ts";
 
-/** The first format with signals. */
-export const signalsFormat = 6;
-
 /** The first line of such a payload, or a field of another one. */
 export type Signal = { readonly receipt: number } | { readonly mark: number } | { readonly sent: number } | PieceHead;
 
 /** The place of a piece in its payload, and the size of that. */
 type PieceHead = { readonly mark: number; readonly at: number; readonly size: number };
 
-const opening = `{"v":${signalsFormat},`;
+const opening = '{"v":6,';
 const lineBytesMax = 128;
 
 /** Encodes the first line, with its line feed. */

@@ -82,7 +82,7 @@ const obstacles: Readonly<Record<string, (scene: Scenario) => void>> = {
   "an operator has confirmed Raft's leader": ({ world, first }) => world.operator.transferLeadership(first),
   "a machine has clients at Raft's leader": ({ world }) =>
     Object.assign(world.leader?.replica?.machines?.machines.get("kv") ?? {}, { hasClientsAtLeader: () => true }),
-  "an older board ignores the roll call": ({ world, third }) => {
+  "the roll call to one board is lost": ({ world, third }) => {
     const driver = world.board(third).ports?.driver ?? expect.unreachable();
     const deliver = driver.message.bind(driver);
     driver.message = (protocol, from, message) => {

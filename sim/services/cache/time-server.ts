@@ -28,8 +28,6 @@ export class TimeServer {
     this.#isStopped || this.#slowMs === null ? null : startMs + Math.floor(this.#queue.nowUs / 1_000) - this.#slowMs;
 
   applied({ behindMs }: CacheEntry): void {
-    // After an entry of an earlier format, the cache relies on wall clocks, which campaigns set at random.
-    if (behindMs === undefined) this.stop();
     this.#isLogged = behindMs !== null;
   }
 

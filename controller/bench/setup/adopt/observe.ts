@@ -103,11 +103,11 @@ function askBoards(
   bench: Bench,
   folder: string,
   log: Log,
-): Promise<Pick<ObservedCluster, "survey" | "statuses" | "formatOf"> | null> {
+): Promise<Pick<ObservedCluster, "survey" | "statuses"> | null> {
   return unlessUnreachable(() =>
     withCluster({ bench, folder, log }, async (change) => {
       const survey = await unlessUnreachable(() => surveyOf(change, patient(electionMsMax)));
-      return { survey, statuses: survey?.statuses ?? (await change.cluster.statuses()), formatOf: change.formatOf };
+      return { survey, statuses: survey?.statuses ?? (await change.cluster.statuses()) };
     }),
   );
 }

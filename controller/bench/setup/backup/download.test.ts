@@ -22,7 +22,7 @@ function createLeader() {
 }
 
 /** Each request arrives twice, as after a lost reply. */
-async function fetchFrom(boardFor: (requests: number) => ReturnType<typeof createLeader>, formatMax = 7) {
+async function fetchFrom(boardFor: (requests: number) => ReturnType<typeof createLeader>, version = "0.7.0") {
   const shell = createTestShell();
   onTestFinished(shell.remove);
   let requests = 0;
@@ -30,7 +30,7 @@ async function fetchFrom(boardFor: (requests: number) => ReturnType<typeof creat
     read: async () => null,
     answeredBy: () => "pi-1",
     onStatus(listener) {
-      listener({ from: "pi-1", online: true, formatMax });
+      listener({ from: "pi-1", status: { version } });
       return () => {};
     },
     async inquire({ ask }) {
@@ -71,8 +71,8 @@ test("after a restart of the board, the transfer begins again", async () => {
   expect(await fetchFrom((requests) => (requests < 3 ? before : after))).toEqual(["a", "b", "c", "late"]);
 });
 
-test("a leader of an earlier release is named", async () => {
-  await expect(fetchFrom(createLeader, 6)).rejects.toThrow("pi-1 runs an earlier release");
+test("a leader whose release is too old is named", async () => {
+  await expect(fetchFrom(createLeader, "0.6.0")).rejects.toThrow("pi-1 runs a release that is too old");
 });
 
 test("a board releases an abandoned transfer", async () => {

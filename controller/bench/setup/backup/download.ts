@@ -6,7 +6,8 @@ import { type PlacedPartition, partitionsOf } from "../../../../device/backup/in
 import { listOr } from "../../../../device/json.ts";
 import type { ConnectedClient } from "../../../../device/mqtt/client.ts";
 import { metadataQuestion } from "../../../../device/removal/index.ts";
-import { morePartitionsMax, type RequestedRecords } from "../../../../device/transport/envelope.ts";
+import { type BoardStatus, morePartitionsMax, type RequestedRecords } from "../../../../device/transport/envelope.ts";
+import { isTooOld } from "../../../../device/transport/releases.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";
 import { emptyMachines, firstLines, readContent, sealFile } from "./backup-file.ts";
@@ -26,8 +27,6 @@ export type DownloadSettings = {
   readonly interruption: Interruption;
 };
 
-/** The first format whose boards send backups. */
-const backupFormat = 7;
 const retryMs = 250;
 
 /** Writes the whole file. Returns the damaged replicas that it met. @throws {BenchFailure} if the cluster does not deliver it */
@@ -101,7 +100,7 @@ async function* transfer(
   records?: RequestedRecords,
 ): AsyncGenerator<string, void> {
   if (board === null) throw new TransferFailure("It has no leader.");
-  if (records?.range === undefined) requireUpdated(settings, board);
+  requireUpdated(settings, board);
   for await (const text of transferText(settings.client, board, records)) {
     stopIfRequested(settings.interruption);
     yield text;
@@ -116,13 +115,13 @@ async function askPartitions({ client }: DownloadSettings): Promise<readonly Pla
   return partitionsOf(host);
 }
 
-/** An earlier release would drop the request without a reply. */
+/** @throws {BenchFailure} if the board's release is too old */
 function requireUpdated({ client }: DownloadSettings, board: string): void {
-  const formats: number[] = [];
-  client.onStatus(({ from, online, formatMax = 0 }) => from === board && online && formats.push(formatMax))();
-  if (formats.length === 0 || Math.max(...formats) >= backupFormat) return;
+  const statuses: BoardStatus[] = [];
+  client.onStatus(({ from, status }) => from === board && status !== null && statuses.push(status))();
+  if (statuses.length === 0 || !statuses.every(isTooOld)) return;
   throw new BenchFailure(
-    `${board} runs an earlier release, which cannot send a backup. Update it, or stop all boards and copy their data directories.`,
+    `${board} runs a release that is too old for this command. Take the backup with that release, or stop all boards and copy their data directories.`,
   );
 }
 

@@ -30,7 +30,7 @@ function boardWith({ logs, memory }: Replica, machines = stateWithTopic()) {
 }
 
 /** Takes a backup. The first replica is the leader's, and the boards without one are off. */
-async function backUp(replicas: readonly Replica[], { isPartial = false, partitions = 1, isFormer = false } = {}) {
+async function backUp(replicas: readonly Replica[], { isPartial = false, partitions = 1 } = {}) {
   const shell = createTestShell();
   onTestFinished(shell.remove);
   const machines = stateWithTopic(partitions);
@@ -46,10 +46,10 @@ async function backUp(replicas: readonly Replica[], { isPartial = false, partiti
       counts.transfers += Number(ask.position === 0);
       counts.inFlight += 1;
       counts.inFlightMax = Math.max(counts.inFlightMax, counts.inFlight);
-      const outcome = await running.get(board)?.({ ...(isFormer ? asIn040(ask) : ask), request: counts.requests });
+      const outcome = await running.get(board)?.({ ...ask, request: counts.requests });
       counts.inFlight -= 1;
       if (outcome?.kind !== "ok") throw new DefiniteError(outcome?.error ?? "No answer.");
-      return isFormer ? asIn040(outcome.value) : outcome.value;
+      return outcome.value;
     },
   };
   const path = join(shell.folder, "file");
@@ -62,11 +62,6 @@ async function backUp(replicas: readonly Replica[], { isPartial = false, partiti
     text: readFileSync(path, "latin1"),
     summary: summaryOf(readBackupFile(path)),
   };
-}
-
-function asIn040(payload: object): object {
-  const added = ["received", "more", "range", "isPipelined"];
-  return JSON.parse(JSON.stringify(payload, (key, value) => (added.includes(key) ? undefined : value)));
 }
 
 test("with different damage on each replica, a backup has all records", async () => {
@@ -109,22 +104,19 @@ test("a backup names the end that the only replica has lost at its start", async
   expect((await backUp([full().lose(1).restart()], { isPartial: true })).summary).toBe("1111 40..100");
 });
 
-test("a controller of version 0.4.0 gets no partition with a gap", async () => {
+test("a request without `more` gets no partition with a gap", async () => {
   const ask = { type: "backup", request: 1, transfer: 1, position: 0, bytesMax: 4_096 };
   const records = { topic: 5, partition: 0, index: 1 };
   expect(await boardWith(full().flip(2))({ ...ask, records })).toMatchObject({ kind: "refused" });
 });
 
-test("a leader's partitions share a transfer with several requests in flight, unless it runs version 0.4.0", async () => {
+test("a leader's partitions share a transfer with several requests in flight", async () => {
   const logs = Array.from({ length: 9 }, (_, partition) => `5-${partition}`);
   const replicas = boards.map(() => replicaOf("1".repeat(20), logs));
   const current = await backUp(replicas, { partitions: 9 });
-  const former = await backUp(replicas, { partitions: 9, isFormer: true });
   expect(current.transfers).toBe(1 + 3);
   expect(current.inFlightMax).toBeGreaterThan(1);
-  expect(former).toMatchObject({ transfers: 1 + 9, inFlightMax: 1 });
-  for (const { path } of [current, former])
-    expect([...readBackupFile(path).ends.values()]).toEqual(logs.map(() => 200));
+  expect([...readBackupFile(current.path).ends.values()]).toEqual(logs.map(() => 200));
 });
 
 test.each([

@@ -50,8 +50,7 @@ export async function openRackFolder(board: string, host: CommandHost, scratch: 
     list,
     async requireFormat(label) {
       const line = await execute(inData(`sed -n '/^.. adrift-label-max /p' ${root}/opt/adrift/board.mjs`));
-      const labelMax = labelMaxOf(line);
-      if (labelMax >= label) return labelMax;
+      if (labelMaxOf(line) >= label) return;
       throw new BenchFailure(
         `${board} runs a release that cannot read format ${label}. Update it with "${benchCommand("deploy")}". Without a ` +
           `majority, use "${benchCommand("flash", board)} --drive DRIVE --join", which keeps its data.`,

@@ -28,7 +28,7 @@ export interface BoardFolder {
   /** Where it is, for messages. */
   readonly place: string;
   /** Returns the newest format that the board's program reads, and fails below `label`. Absent where the user chooses the program. */
-  requireFormat?(label: number): Promise<number>;
+  requireFormat?(label: number): Promise<void>;
   /** Keeps the board from using the folder, until `start`. */
   stop(): Promise<void>;
   start(): Promise<void>;

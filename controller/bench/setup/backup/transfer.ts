@@ -30,8 +30,6 @@ export async function* transferText(
   const inFlight: Promise<Json>[] = [];
   let requested = 0;
   let received = 0;
-  // Version 0.4.0 takes one request at a time. The first reply shows whether the board is newer.
-  let isPipelined = false;
 
   const request = (bytesMax: number): Promise<Json> => {
     const piece = { position: requested, bytesMax, received, ...(requested === 0 && records && { records }) };
@@ -39,7 +37,7 @@ export async function* transferText(
     return client.inquire({ board, ask: { type: "backup", transfer, ...piece } });
   };
   const requestPiece = (): void => {
-    const share = isPipelined ? Math.floor(window.bytes / piecesPerWindow) : window.bytes;
+    const share = Math.floor(window.bytes / piecesPerWindow);
     const reply = request(Math.min(Math.max(share, pieceBytesMin), pieceBytesMax));
     const inFlightBytes = requested - received;
     const sentMs = performance.now();
@@ -47,13 +45,12 @@ export async function* transferText(
     inFlight.push(reply);
   };
 
-  const keepAlive = setInterval(() => isPipelined && request(0).catch(ignore), keepAliveMs);
+  const keepAlive = setInterval(() => received > 0 && request(0).catch(ignore), keepAliveMs);
   try {
     for (;;) {
-      while (inFlight.length === 0 || (isPipelined && requested - received < window.bytes)) requestPiece();
-      const { text, sha256, ...abilities } = objectOr(await inFlight.shift());
-      isPipelined = abilities["isPipelined"] === true;
-      if (records?.range && !isPipelined) throw new TransferFailure(`${board} can send only whole partitions.`);
+      // Only the first request names the records, so no other may overtake it.
+      while (inFlight.length === 0 || (received > 0 && requested - received < window.bytes)) requestPiece();
+      const { text, sha256 } = objectOr(await inFlight.shift());
       if (!isText(text)) break;
       hash.update(text);
       received += text.length;

@@ -53,7 +53,7 @@ describe("a board", () => {
     expect(judgeBoard(report, "1.2.0", "service")).toMatchObject([{ condition, what: expect.stringMatching(what) }]);
   });
 
-  it("given boards that pull and one of a version that can only push, then they are named", () => {
+  it("given boards that pull and one that pushes, then they are named", () => {
     const pulling = (member: string): BoardReport => ({
       ...well,
       board: member,
@@ -61,7 +61,7 @@ describe("a board", () => {
     });
     expect(judgeCluster([well, pulling("pi-2"), pulling("pi-3.5e0c11d2")])[0]).toMatchObject({
       condition: "wrong",
-      what: expect.stringMatching(/pi-2 and pi-3 use pull; pi-1 runs an older version that can only push$/),
+      what: expect.stringMatching(/pi-2 and pi-3 use pull; pi-1 uses push$/),
     });
   });
 

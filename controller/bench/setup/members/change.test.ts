@@ -40,7 +40,6 @@ function removalOf(boards: readonly string[], replicas: readonly number[], surve
       carryOut: () => expect.unreachable(),
     },
     submit: () => expect.unreachable(),
-    formatOf: () => 8,
   };
 }
 
@@ -100,12 +99,6 @@ test.each([
 ])("given a partition on %j, then the cluster %s", async (replicas, text) => {
   const { before, survives } = await planOf(removalOf(["c"], replicas));
   expect(votersText(before, survives.before)).toBe(`3 voters (a, b, c); the cluster ${text}`);
-});
-
-test("given a member of an earlier release, then only a board without replicas may leave while it runs", async () => {
-  const formatOf = (board: string) => (board === "b" ? 7 : 8);
-  expect((await planOf({ ...removalOf(["c"], [1, 3]), formatOf })).obstacles.join()).toContain("update b");
-  expect((await planOf({ ...removalOf(["c"], [1, 2]), formatOf })).obstacles).toEqual([]);
 });
 
 test("given no answer about the partitions, then there is no plan", async () => {

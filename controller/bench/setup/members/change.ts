@@ -4,7 +4,6 @@ import { setTimeout as pause } from "node:timers/promises";
 import {
   cancelDrain,
   type DrainCall,
-  drainFormat,
   movesUnderWay,
   nextRemovalStep,
   planRemoval,
@@ -43,7 +42,6 @@ export type Change = Pick<DeployParts, "cluster" | "log"> & {
   readonly action: "add" | "remove";
   readonly boards: readonly string[];
   readonly submit: (call: DrainCall) => Promise<Refusal>;
-  readonly formatOf: (board: string) => number | undefined;
   readonly rack: Rack | null;
   /** How long a step may go without progress. */
   readonly waitMs: number;
@@ -94,11 +92,11 @@ export async function planChange(change: Change, survey: FullSurvey): Promise<Pl
 
 /** The plan to show, and the decisions that `removeMembers` keeps to. */
 export function planMemberRemoval(
-  change: Pick<Change, "boards" | "formatOf">,
+  change: Pick<Change, "boards">,
   survey: FullSurvey,
   rack: Bench | null,
 ): { readonly plan: Plan; readonly removal: RemovalPlan } {
-  const removal = planRemoval(removalStateOf(change, survey), change.boards);
+  const removal = planRemoval(removalStateOf(survey), change.boards);
   return { plan: withRemarks(planVoters(survey, [], change.boards), removalRemarks(survey, removal, rack)), removal };
 }
 
@@ -211,7 +209,7 @@ async function remove(
   survey: FullSurvey,
   progress: Progress,
 ): Promise<string | null> {
-  const step = nextRemovalStep(removalStateOf(change, survey), plan);
+  const step = nextRemovalStep(removalStateOf(survey), plan);
   switch (step.kind) {
     case "refuse":
       return progress.waiting(obstacleText(step.obstacle));
@@ -233,13 +231,12 @@ async function remove(
   }
 }
 
-function removalStateOf({ formatOf }: Pick<Change, "formatOf">, survey: FullSurvey): RemovalState {
+function removalStateOf(survey: FullSurvey): RemovalState {
   const members = boardsIn(survey);
   return {
     ...clusterStateOf(survey.statuses, survey.topics),
     members,
     joining: boardsIn(survey, ({ role }) => role === "joining"),
-    outdated: members.filter((board) => (formatOf(board) ?? 0) < drainFormat),
   };
 }
 

@@ -37,7 +37,6 @@ export async function withChange<Result>(
         const outcome = await client.submit({ kind: "command", ...call });
         return outcome.type === "ok" ? null : outcome.error;
       },
-      formatOf: (board) => table.formatOf(board),
     };
     return await work(change).finally(() => rack?.hosts.close());
   };

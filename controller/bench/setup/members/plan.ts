@@ -98,7 +98,7 @@ export function planAddition(survey: FullSurvey, boards: readonly string[], rack
   }
   const unknown = boardsIn(survey).filter((board) => survey.statuses.get(board)?.boards === undefined);
   const advice =
-    `Check that the board.yaml of ${listed(unknown)} lists ${listed(boards)}: a board that is down, or of an earlier release, does not ` +
+    `Check that the board.yaml of ${listed(unknown)} lists ${listed(boards)}: a board that is down does not ` +
     'report its list. Before you extend "boards" there, set "founders" to the initial members.';
   const answering = boards.filter((board) => survey.statuses.has(board));
   return withRemarks(plan, {

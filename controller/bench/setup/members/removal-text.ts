@@ -39,8 +39,6 @@ export function obstacleText(obstacle: RemovalObstacle): string {
       return noMajorityText(obstacle.voters, obstacle.down);
     case "joiningButDown":
       return obstacle.boards.map((board) => `${board} is joining, but down. Start it, or remove it too.`).join("\n");
-    case "outdated":
-      return `Partitions can move only if all members run this version of Adrift. First start and update ${listed(obstacle.boards)}. A board that is switched off can be removed without that.`;
     case "blocked":
       return Array.from(
         Map.groupBy(obstacle.moves, cureOf),

@@ -16,7 +16,6 @@ import {
 import { lineageFormat } from "../../../../device/cluster-identity.ts";
 import { messageOf } from "../../../../device/errors.ts";
 import { indexOfZxid } from "../../../../device/machine/tree/node.ts";
-import { benchCommand } from "../../../base/advice.ts";
 import { BenchFailure } from "../../../base/bench.ts";
 import type { Interruption } from "../../../base/shell.ts";
 import { grouped, listed } from "../../../base/words.ts";
@@ -52,7 +51,8 @@ export async function bootstrapCluster(call: Call, plan: Plan): Promise<void> {
   enforce(checkNoSecondCluster(plan.survey, plan.own));
   // Refuses an impossible `--above` before the question.
   drawCluster(call, plan.survey, plan);
-  const storesLineage = await checkReleases(call, backup);
+  const label = Math.max(lineageFormat, labelAfterRenewal(backup, site.founders.length));
+  for (const folder of site.founders) await folder.requireFormat?.(label);
   shell.out.write(`${planText(site, backup).join("\n")}\n`);
   if (!(await mayProceed(call, await mustAsk(call, plan)))) return;
 
@@ -61,8 +61,7 @@ export async function bootstrapCluster(call: Call, plan: Plan): Promise<void> {
   const interruption = shell.noteInterruption();
   await whileStopped(foldersOf(site), async () => {
     const replacement = await plan.readStopped(survey);
-    const drawn = drawCluster(call, survey, replacement);
-    const next = storesLineage ? drawn : { ...drawn, lineage: undefined };
+    const next = drawCluster(call, survey, replacement);
     const id = `${new Date().toISOString().slice(0, 10)}-${next.founding}`;
     await stageAll(call, id, next, renew(replacement.backup, next, emptyMachines()), interruption);
     // Clients may follow a backup to a cluster of another name.
@@ -82,21 +81,6 @@ export async function bootstrapCluster(call: Call, plan: Plan): Promise<void> {
     );
   });
   shell.out.write(nextStep(options));
-}
-
-/** Fails unless all boards can read the data. Returns whether they can also store a lineage, which keeps absent boards stopped. */
-async function checkReleases({ site }: Call, backup: Backup): Promise<boolean> {
-  const label = labelAfterRenewal(backup, site.founders.length);
-  const older: string[] = [];
-  for (const folder of site.founders) {
-    const format = (await folder.requireFormat?.(label)) ?? lineageFormat;
-    if (format < lineageFormat) older.push(folder.board);
-  }
-  if (older.length === 0 || site.absent.length === 0) return older.length === 0;
-  throw new BenchFailure(
-    `The release on ${listed(older)} could not keep ${listed(site.absent)} from serving the old data, so nothing was changed. ` +
-      `Update it with "${benchCommand("flash", "BOARD")} --drive DRIVE --join", which keeps its data.`,
-  );
 }
 
 async function mustAsk({ shell, site }: Call, { unfinished, namesLosses }: Plan): Promise<boolean> {

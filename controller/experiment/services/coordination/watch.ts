@@ -123,7 +123,6 @@ function readNodes(paths: readonly string[], ask: Ask): Promise<ReadonlyMap<stri
 
 function shownNodeOf(node: Json | undefined): ShownNode {
   if (node === undefined) return unread;
-  // Older boards do not name the owner.
-  const { data = null, bytes, session, owner = session === null ? null : "a client" } = objectOr(node);
+  const { data = null, bytes, owner = null } = objectOr(node);
   return showNode(data, Number(bytes), owner === null ? null : String(owner));
 }

@@ -52,7 +52,7 @@ export function termsOf(events: readonly EventLogEvent[], settings: EventLogSett
   return { ...openTerms(settings), losses, ...deletionCauseOf(run) };
 }
 
-/** No clock excuses a loss. But boards of version 0.1.0 delete by their wall clocks, and so does a mutant. */
+/** No clock excuses a loss. But a mutant deletes by its wall clock, as the boards did in stored runs of 0.1.0. */
 function deletionCauseOf({ faults, isSimulated }: Run): Pick<Terms, "deletionCause"> {
   const jumps = faults.filter(({ fault }) => fault.kind === "clock-jump" && "byUs" in fault && Number(fault.byUs) > 0);
   const boards = [...new Set(jumps.flatMap(({ targets }) => targets))];

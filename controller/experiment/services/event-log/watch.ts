@@ -80,8 +80,7 @@ function topicsIn(items: Json, prefix: string): TopicsView {
 function groupOf(id: string, summary: Json): ShownGroup {
   const objectsIn = (list: Json = []) => listOr(list).map(objectOr);
   const { generation, isAssigned, ...lists } = objectOr(summary);
-  // Older boards do not report assignments.
-  const members = objectsIn(lists["members"]).map(({ clientId, assignment = "" }) => {
+  const members = objectsIn(lists["members"]).map(({ clientId, assignment }) => {
     return { clientId: String(clientId), assignment: String(assignment) };
   });
   const topics = objectsIn(lists["topics"]).map(({ id, name, offsets }) => {

@@ -44,7 +44,6 @@ export class Cluster {
   /** While this is true, calls stay in `calls` until the test executes them. */
   isLogHeld = false;
   hasTime = true;
-  membersFormat = 4;
   calls: OpenCall[] = [];
   readonly log: Json[] = [];
   readonly warnings: string[] = [];
@@ -163,7 +162,6 @@ export class Cluster {
       {
         machine: () => this.cutOff.get(board) ?? this.machine,
         standing,
-        membersFormat: () => this.membersFormat,
         createSecret: () => String(this.newConnection()).padStart(32, "0"),
         hasTime: () => this.hasTime,
         warn: (message) => this.warnings.push(message),

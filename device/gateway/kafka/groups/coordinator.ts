@@ -266,10 +266,8 @@ export class Coordinator {
     // Producers retry most other errors until their timeout, and never show the message.
     if (keyType === 1) return refusal(errors.transactionalIdAuthorizationFailed, noTransactions);
     if (keyType !== 0) return refusal(errors.invalidRequest, `There are no coordinators of the type ${keyType}.`);
-    const obstacle = host.whyNotUsable?.("groups") ?? null;
     const leader = host.leader(connection);
-    if (obstacle !== null || leader === null)
-      return refusal(errors.coordinatorNotAvailable, obstacle ?? "This board has no leader at the moment.");
+    if (leader === null) return refusal(errors.coordinatorNotAvailable, "This board has no leader at the moment.");
     return { error: errors.none, nodeId: leader.id, host: leader.host, port: leader.port };
   }
 }

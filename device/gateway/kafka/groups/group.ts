@@ -6,7 +6,6 @@
  */
 
 import { groupLimits, type Member, type Membership, membersBytesOf } from "../../../machine/groups/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import { type Caller, type Context, machineOf } from "./host.ts";
 import { type Identity, type MemberSession, MemberSessions } from "./member-sessions.ts";
@@ -180,10 +179,6 @@ export class Group {
     return this.#state === "CompletingRebalance" && this.#unlogged === 0;
   }
 
-  get #memberBytesMax(): number {
-    return hasFormat4(this.#context.host) ? groupLimits.membersBytesMax : groupLimits.memberBytesMaxOfFormat3;
-  }
-
   #whyNoJoin(member: Member, protocolType: string, own: MemberSession | undefined): ErrorCode {
     const { limits, roomBytes } = this.#context;
     const { sessions } = this;
@@ -193,7 +188,7 @@ export class Group {
     const bytes = subscriptionBytesOf(member);
     // A member keeps its assignment until it has the next.
     const ownBytes = bytes + (own?.member.assignment.length ?? 0);
-    if (bytes > limits.subscriptionsBytesMax || ownBytes > this.#memberBytesMax) return errors.messageTooLarge;
+    if (bytes > limits.subscriptionsBytesMax || ownBytes > groupLimits.membersBytesMax) return errors.messageTooLarge;
     const hasPlace = own !== undefined || sessions.promised.has(member.id);
     const isFull =
       (!hasPlace && sessions.size + sessions.promised.size >= groupLimits.membersMax) ||
@@ -241,7 +236,7 @@ export class Group {
     );
     const total = sizes.reduce((sum, size) => sum + size, 0);
     const roomBytes = membersBytesOf(this.sessions.members) + this.#context.roomBytes();
-    if (Math.max(...sizes) > this.#memberBytesMax || total > Math.min(groupLimits.membersBytesMax, roomBytes)) {
+    if (total > Math.min(groupLimits.membersBytesMax, roomBytes)) {
       leader.refuse(errors.messageTooLarge, nowUs);
       this.#prepare(nowUs);
       return;

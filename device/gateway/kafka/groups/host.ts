@@ -7,10 +7,7 @@ import type { CoordinatorLimits } from "./limits.ts";
 import type { CoordinatorRules } from "./rules.ts";
 
 /** The coordinator's view of its board. `machine("groups")` must be a `GroupsMachine`. */
-export type CoordinatorHost = Pick<
-  GatewayHost,
-  "machine" | "standing" | "whyNotUsable" | "membersFormat" | "createSecret" | "hasTime" | "warn"
-> & {
+export type CoordinatorHost = Pick<GatewayHost, "machine" | "standing" | "createSecret" | "hasTime" | "warn"> & {
   /**
    * Passes a call to the gateway's `Client`. `done` must be called exactly once, and not before `submit` has returned.
    * Calls may overtake each other.

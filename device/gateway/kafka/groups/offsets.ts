@@ -8,7 +8,6 @@ import {
   type StoredGroup,
   stepBytesOf,
 } from "../../../machine/groups/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import { type ErrorCode, errors, type RequestBody, type ResponseInput } from "../codec/index.ts";
 import type { Epoch } from "./epoch.ts";
 import { type Caller, type CoordinatorHost, machineOf } from "./host.ts";
@@ -79,9 +78,7 @@ export function deleteOffsets(
   const membership = epoch.groups.get(group)?.membership;
   const subscribed = membership === undefined ? new Set() : subscribedTopics(membership);
   const refusal =
-    (isName(group) ? errors.none : errors.invalidGroupId) ||
-    (subscribed === null ? errors.nonEmptyGroup : errors.none) ||
-    (hasFormat4(host) ? errors.none : errors.unsupportedVersion);
+    (isName(group) ? errors.none : errors.invalidGroupId) || (subscribed === null ? errors.nonEmptyGroup : errors.none);
   if (refusal !== errors.none) {
     respond({ error: refusal, topics: [] });
     return;

@@ -275,12 +275,10 @@ describe("limits", () => {
   });
 
   test.each([
-    [4, topicsLimits.topics, topicsLimits.nameLength, errors.none],
-    [3, 200, 55, errors.none],
-    [3, 80, topicsLimits.nameLength, errors.messageTooLarge],
-  ])("in format %i, one member that owns %i topics with names of %i gets error %i", (format, count, length, error) => {
+    [topicsLimits.topics, topicsLimits.nameLength, 4],
+    [200, 55, 3],
+  ])("one member that owns %i topics with names of %i is stored in format %i", (count, length, format) => {
     const cluster = new Cluster();
-    cluster.membersFormat = format;
     const names = Array.from({ length: count }, (_, at) => String(at).padStart(length, "t"));
     const consumer = new Consumer(cluster, { protocols: protocolsOf(["range", "roundrobin"], names) });
     consumer.join();
@@ -290,7 +288,7 @@ describe("limits", () => {
       topics: names.map((name) => ({ name, partitions: [0, 1, 2, 3] })),
     });
     const request = { groupId, memberId, generation, assignments: [{ memberId, assignment }] };
-    expect(cluster.ask("syncGroup", request).error).toBe(error);
+    expect(cluster.ask("syncGroup", request).error).toBe(errors.none);
     expect(Math.max(...cluster.log.map((command) => cluster.machine.formatOf(command)))).toBe(format);
   });
 

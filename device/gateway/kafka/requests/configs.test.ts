@@ -76,7 +76,7 @@ test.each([
 
 test("a change in format 3 outdates what a client has declared", () => {
   const { cluster, amend, changed } = topicWith({ "flush.messages": "1000", "retention.ms": "5" });
-  cluster.membersFormat = 3;
+  cluster.omittedFields = ["declared"];
   amend("flush.messages", 1);
   amend("retention.ms", 0, "7");
   expect([changed(), cluster.log.at(-1)]).toEqual([["retention.ms=7"], expect.not.stringContaining("declared")]);

@@ -9,7 +9,6 @@ import {
   type Topic,
   type TopicSettings,
 } from "../../../machine/topics/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import { errors } from "../codec/index.ts";
 import type { KafkaSettings } from "../settings.ts";
 import type { Failure } from "./commands.ts";
@@ -110,7 +109,7 @@ export function parseConfigs(
     }
   }
   const parsed = { settings: settings as Partial<TopicSettings> };
-  return changes.length > 0 && hasFormat4(host) ? { ...parsed, declared } : parsed;
+  return changes.length > 0 ? { ...parsed, declared } : parsed;
 }
 
 /** All settings of a topic that have an effect, and the others that clients have set. */

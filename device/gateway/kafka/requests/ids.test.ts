@@ -39,9 +39,9 @@ test("a producer id that is requested before anything else has the cluster's num
 
 test.each([3, 4])("a cluster that began in format %i keeps its ids through updates and restarts", (format) => {
   const cluster = new TestCluster();
-  cluster.membersFormat = format;
+  cluster.omittedFields = format === 3 ? ["cluster", "holdsElr"] : ["holdsElr"];
   const { clusterId, topicId } = idsIn(cluster);
-  cluster.membersFormat = 4;
+  cluster.omittedFields = ["holdsElr"];
   for (const board of cluster.boards) cluster.restart(board);
   cluster.pass(1_500);
   expect(idsIn(cluster)).toMatchObject({ clusterId, topicId });

@@ -4,7 +4,6 @@
  */
 
 import type { Register, TopicId } from "../../../machine/topics/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import { type Context, topicsOf } from "./context.ts";
 
 const clusterDigits = 13;
@@ -15,7 +14,7 @@ const lagMax = 1_000_000_000;
 /** Adds a number for the cluster to its first registration. `null`: this board cannot know yet whether that is the first. */
 export function withCluster(context: Context, register: Register): Register | null {
   const { host } = context;
-  if (topicsOf(context).boards.length > 0 || !hasFormat4(host)) return register;
+  if (topicsOf(context).boards.length > 0) return register;
   const { applied, committed } = host.progress();
   if (host.leader() === null || applied < committed) return null;
   return { ...register, cluster: Number.parseInt(host.createSecret().slice(-clusterDigits), 16) };

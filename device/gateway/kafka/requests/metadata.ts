@@ -33,7 +33,7 @@ export function metadata(context: Context, request: Request): void {
           return codes[created.indexOf(name)] ?? errors.leaderNotAvailable;
         };
         request.respond(describe(context, request, { names, isCurrent, whyMissing }));
-        if (!isCurrent) turnAway(context, request);
+        if (!isCurrent) request.connection.finish(context.host, "noLeader");
       },
     );
   });
@@ -109,9 +109,4 @@ function describeTopic(context: Context, { id, name, partitions }: Topic, availa
       return { error, partition, leaderId, leaderEpoch, replicas, isr, offlineReplicas };
     }),
   };
-}
-
-function turnAway({ host }: Context, { connection }: Request): void {
-  const reason = host.whyNotUsable?.("topics") ?? undefined;
-  connection.finish(host, reason === undefined ? "noLeader" : "outdated", reason);
 }

@@ -41,15 +41,12 @@ describe("elections on request", () => {
     expect([elect(admin, 0), elect(admin, 1), elect(admin, 0, null)]).toEqual([[84], [84], []]);
   });
 
-  test("an unclean one needs a live replica, and updated boards", () => {
+  test("an unclean one needs a live replica", () => {
     const cluster = withoutLeader();
     const admin = cluster.connect();
     expect(elect(admin, 1)).toEqual([errors.eligibleLeadersNotAvailable]);
     cluster.c.isCut = false;
     cluster.pass(1_500);
-    cluster.membersFormat = 3;
-    expect(elect(admin, 1)).toEqual([errors.unsupportedVersion]);
-    cluster.membersFormat = 4;
     expect(elect(admin, 1)).toEqual([errors.none]);
     expect(values(cluster.connect(cluster.c))).toEqual(["on both"]);
   });

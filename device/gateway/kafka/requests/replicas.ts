@@ -2,7 +2,6 @@
 
 import type { ElectionKind } from "../../../machine/topics/index.ts";
 import { nameOf } from "../../../partitions/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import { errors } from "../codec/index.ts";
 import type { OpenRequest } from "../connections/index.ts";
 import { limits } from "../limits.ts";
@@ -18,7 +17,6 @@ const notAvailable: Readonly<Record<ElectionKind, Failure>> = {
   preferred: { error: errors.preferredLeaderNotAvailable, message: "The first replica is not in the ISR." },
   unclean: { error: errors.eligibleLeadersNotAvailable, message: "No replica is available." },
 };
-const needsUpdate: Failure = { error: errors.unsupportedVersion, message: "Update all boards first: `adrift deploy`." };
 
 /** Lists this board's replicas. They are all in one folder, whose path is relative to the data folder. */
 export function describeLogDirs(context: Context, { body, respond }: OpenRequest<"describeLogDirs">): void {
@@ -72,7 +70,6 @@ export function electLeaders(context: Context, { body, respond }: OpenRequest<"e
     const due = planned.flatMap(({ items }) => items.filter(({ refusal }) => refusal === null));
     const partitions = due.map(({ topic, partition }) => [topic, partition] as const);
     if (due.length === 0) answer(null);
-    else if (!hasFormat4(context.host)) answer(needsUpdate);
     else execute(context, { op: "elect", kind, partitions }, answer);
   });
 }

@@ -11,9 +11,10 @@ function contentOf(value: Value | undefined): unknown {
   return [value.type, ...(value.type === "list" ? value.elements.range(0, value.size) : value.entries())];
 }
 
-function entriesOf(commands: readonly string[], membersFormat: number): readonly string[] {
+function entriesOf(commands: readonly string[]): readonly string[] {
   const cluster = new TestCluster();
-  cluster.membersFormat = membersFormat;
+  // Otherwise all entries have format 6.
+  cluster.omittedFields = ["behindMs"];
   const client = cluster.connect();
   client.call(["SET", "text", "x".repeat(100_000)], ["HSET", "hash", "f", "x".repeat(100_000)]);
   const { length } = cluster.log;
@@ -29,16 +30,14 @@ test.each([
   [["RENAMENX hash new"]],
   [["COPY hash new DB 3"]],
   [["APPEND text more", "RENAME text new", "EXPIRE new 60", "HSET hash g 1", "RENAME hash text"]],
-])("%j logs only the difference, unless a member lacks format 4", (commands) => {
-  const [updated, mixed] = [entriesOf(commands, 4), entriesOf(commands, 3)];
-  const formatOf = (entries: readonly string[]) => Math.max(...entries.map((data) => contentLabels.ofCommand(data)));
-  expect([formatOf(updated), formatOf(mixed)]).toEqual([4, 3]);
-  expect(updated.join("").length).toBeLessThan(1_000);
-  expect(mixed.join("").length).toBeGreaterThan(100_000);
+])("%j logs only the difference, in format 4", (commands) => {
+  const entries = entriesOf(commands);
+  expect(Math.max(...entries.map((data) => contentLabels.ofCommand(data)))).toBe(4);
+  expect(entries.join("").length).toBeLessThan(1_000);
 });
 
 test("small values, expiry and fields need no format 4", () => {
-  const entries = entriesOf(["APPEND a 1", "APPEND a 2", "RENAME a b", "EXPIRE text 60", "HSET hash g 1"], 4);
+  const entries = entriesOf(["APPEND a 1", "APPEND a 2", "RENAME a b", "EXPIRE text 60", "HSET hash g 1"]);
   expect([entries.map((data) => contentLabels.ofCommand(data)), entries.join("").length < 1_000]).toEqual([[3], true]);
 });
 

@@ -70,17 +70,6 @@ test("a push to a long list logs only its element", () => {
   expect(cluster.log.at(-1)).toMatch(/"changes":\[\["touch",0,"q",null,\d+\],\["splice",0,0,"new"\]\]/);
 });
 
-test("while a member lacks format 5, no list, set or sorted set can be created", () => {
-  const { cluster, client } = started();
-  cluster.membersFormat = 4;
-  for (const command of ["LPUSH q 1", "SADD q 1", "ZADD q 1 m"]) {
-    expect(client.call(command)).toMatchObject({
-      text: expect.stringMatching(/cannot be used yet: c needs an update/),
-    });
-  }
-  expect(client.call("LLEN q")).toBe(0);
-});
-
 test("given a push and a pop that wait behind a long command, then a blocked client gets the element", () => {
   const { cluster, client, waiting } = started();
   const worker = waiting("BLPOP q 0");

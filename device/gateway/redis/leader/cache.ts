@@ -189,8 +189,6 @@ export class Cache implements Backend {
       if (host.machine("cache") === undefined) return;
       election.read();
       const isUsed = this.hasHadLeader || election.candidates.length > 0;
-      // A refused request must not start the cache after the update: the boards could no longer go back.
-      this.#isWanted &&= (host.whyNotUsable?.("cache") ?? null) === null;
       if (!isUsed && !this.#isWanted) return;
       election.join(nowUs);
     }

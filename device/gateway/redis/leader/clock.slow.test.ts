@@ -156,14 +156,14 @@ describe("the time for which no board ran", () => {
   });
 
   test.each(["log", "snapshot"])("counts from the %s of an older release, whose time was a week behind", (source) => {
-    const cluster = Object.assign(new TestCluster(), { membersFormat: 5 });
+    const cluster = Object.assign(new TestCluster(), { omittedFields: ["behindMs"] });
     cluster.connect().call("SET earlier 1 EX 600");
     restartAll(cluster, weekMs);
     cluster.startMs = 1_700_000_000_000 + weekMs;
     const atMs = withKeys(cluster).connect().call("PEXPIRETIME day");
     expect(cluster.cache.stateFormat()).toBe(3);
     if (source === "snapshot") for (const board of cluster.boards) cluster.healBySnapshot(board);
-    cluster.membersFormat = 6;
+    cluster.omittedFields = [];
     restartAll(trust(cluster, "abc"), weekMs + hourMs);
     expect(state(cluster)).toEqual([null, 23]);
     expect(cluster.connect().call("PEXPIRETIME day")).toBeCloseTo(Number(atMs), -2);

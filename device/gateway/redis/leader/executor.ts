@@ -61,9 +61,6 @@ export type ExecutionParts = {
 
 type QueuedCall = Call | ErrorReply | (() => Reply);
 
-/** A command that boards before format 5 cannot apply. */
-const ofFormat5 = { changes: [["list"]] };
-
 /** A transaction that copies its own keys can grow beyond any estimate. It gets errors from this much above the limit. */
 const excessBytesMax = 32_000_000;
 
@@ -150,11 +147,7 @@ export class LeaderExecutor implements Executor {
   }
 
   #run(caller: CacheCaller, { command, request, id }: CommandCall, version = caller.version): Reply | Steps {
-    const { context, copy, memory, originRequests } = this.#parts;
-    if (command.type !== undefined && command.access === "grows") {
-      const obstacle = context.host.whyNotUsable?.("cache", ofFormat5) ?? null;
-      if (obstacle !== null) return error(`ERR lists, sets and sorted sets cannot be used yet: ${obstacle}`);
-    }
+    const { copy, memory, originRequests } = this.#parts;
     copy.respVersion = version;
     const layer = copy.database(caller.database);
     copy.isReading = command.access === "reads";

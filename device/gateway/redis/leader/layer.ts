@@ -39,8 +39,6 @@ export type CopySettings = {
   readonly rules: Keyspace["rules"];
   /** Whether an expired key is deleted when it is found. Otherwise it is only hidden. */
   readonly deletesExpired: boolean;
-  /** Whether all members can apply `copy`, `patch` and uploads. Otherwise the log gets whole values. */
-  readonly logsDifferences?: () => boolean;
   /** Called before a key changes, or with `null` all keys of a database. */
   readonly onChange?: (database: number, key: string | null) => void;
   /** Called in the same way, and also for a deletion or a flush that finds nothing. */
@@ -85,7 +83,7 @@ export interface Shared {
 /** The estimated size of an operation in the log, without its strings. */
 const operationBytes = 32;
 
-/** A difference that saves less is not worth a format that older releases cannot read. */
+/** A difference that saves less is logged as the whole value. */
 const savedBytesMin = 1_024;
 
 /** The unlogged changes of one database, over the machine's keys. */
@@ -176,7 +174,7 @@ export class Layer implements Keyspace {
 
   patch(key: string, value: string, start: number, end: number): void {
     const before = this.find(key);
-    const isWorthIt = this.#isWorthDifference(value.length - (end - start));
+    const isWorthIt = value.length - (end - start) >= savedBytesMin;
     const item = new Item(value, before?.expiresAtMs ?? null, this.#nextUse());
     const change = this.#change(key, item, !isWorthIt);
     this.#copy.changes += 1;
@@ -196,7 +194,7 @@ export class Layer implements Keyspace {
     const target = this.#copy.database(database);
     const change = target.#change(newKey, new Item(source.value, source.expiresAtMs, this.#nextUse()), true);
     this.#copy.changes += 1;
-    if (open?.isWhole === true || !this.#isWorthDifference(bytesOf("", source) - key.length)) return true;
+    if (open?.isWhole === true || bytesOf("", source) - key.length < savedBytesMin) return true;
     // The machine copies the source as it was before the batch, so its changes in this batch must be repeated.
     const { base = "same key", bytes = key.length } = open ?? {};
     this.#rebase(change, base === "same key" ? { database: this.index, key } : base);
@@ -444,10 +442,6 @@ export class Layer implements Keyspace {
       this.#flushedIn = flushedIn;
       this.#count(keyCount - this.keyCount, bytes - this.#bytes);
     };
-  }
-
-  #isWorthDifference(savedBytes: number): boolean {
-    return savedBytes >= savedBytesMin && this.#copy.settings.logsDifferences?.() === true;
   }
 
   /** Makes a change start again from another value. */

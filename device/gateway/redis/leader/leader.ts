@@ -14,7 +14,6 @@
 
 import type { Client, FinishedCall } from "../../../client/client.ts";
 import { answerLifeMs } from "../../../machine/cache/index.ts";
-import { hasFormat4 } from "../../formats.ts";
 import type { AddressedMessage, GatewayMessage } from "../../gateway.ts";
 import type { Candidate, Pending, TransactionStep } from "../backend.ts";
 import type { Execution } from "../observer.ts";
@@ -93,7 +92,6 @@ export class Leader {
       random: host.random,
       rules,
       deletesExpired: rules.logsExpiry(),
-      logsDifferences: () => hasFormat4(host),
       onChange: (database, key) => {
         watches.changing(copy, database, key);
         if (key !== null) this.#blocked.changing(database, key);

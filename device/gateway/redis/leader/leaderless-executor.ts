@@ -4,7 +4,7 @@ import type { HttpResult } from "../../gateway.ts";
 import type { Message, Pending } from "../backend.ts";
 import { isSteps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
-import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
+import { error, type Reply, type Request } from "../resp/index.ts";
 import type { CacheCaller, Executor } from "./caller.ts";
 import type { Clock } from "./clock.ts";
 import { type Context, machineOf } from "./context.ts";
@@ -48,19 +48,19 @@ export class LeaderlessExecutor implements Executor {
     if (call.kind === "error") return call;
     if (call.kind === "fetch" && between === "work")
       return this.#originRequests.join(caller, call.key, request, this.#clock.nowMs);
-    if (between !== "stale" || call.kind === "wait" || call.kind === "script") return this.#refusal();
+    if (between !== "stale" || call.kind === "wait" || call.kind === "script") return tryAgain;
     const view = this.view();
     view.respVersion = caller.version;
     const layer = view.database(caller.database);
-    if (call.kind === "fetch") return stringAt(layer, call.key) ?? this.#refusal();
-    if (call.command.access !== "reads" || call.id !== null) return this.#refusal();
+    if (call.kind === "fetch") return stringAt(layer, call.key) ?? tryAgain;
+    if (call.command.access !== "reads" || call.id !== null) return tryAgain;
     const result = call.command.run(layer, request);
     return isSteps(result) ? this.jobs.run(caller, result) : result;
   }
 
   transact(caller: CacheCaller): Reply {
     caller.isDirty = false;
-    return this.#refusal();
+    return tryAgain;
   }
 
   publish(_: CacheCaller, message: Message): void {
@@ -82,10 +82,5 @@ export class LeaderlessExecutor implements Executor {
     this.#originRequests.end(running);
     const reply = replyOf(result);
     for (const { pending } of running.waiting) pending.settle(reply);
-  }
-
-  #refusal(): ErrorReply {
-    const obstacle = this.#context.host.whyNotUsable?.("cache") ?? null;
-    return obstacle === null ? tryAgain : error(`TRYAGAIN the cache cannot be used yet: ${obstacle}`);
   }
 }

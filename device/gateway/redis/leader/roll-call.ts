@@ -1,7 +1,7 @@
 /**
  * The cache elects its own leader. If another board leads Raft, every entry of the cache must be forwarded, so a busy cache
  * leader asks for Raft's leadership. Only it can find out whether it reaches all other boards, so it holds a roll call
- * first. Earlier releases do not answer. On Raft's leader, `device/replica/handover.ts` decides on the request.
+ * first. On Raft's leader, `device/replica/handover.ts` decides on the request.
  *
  * The request is sent only if all standbys have answered the same call in time. Once this board has led Raft after a
  * request, it starts no further call under this token, so the leadership is not pulled back again and again.

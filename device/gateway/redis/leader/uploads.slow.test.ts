@@ -6,8 +6,8 @@ const large = Array.from({ length: 100_000 }, (_, number) => `${number} \x00\xff
 /** A cluster in which the log takes `entries.left` further entries of the cache. */
 function slowCluster(settings = {}) {
   const cluster = new TestCluster({ mode: "majority", ...settings });
-  // Before format 6, the format of the state shows whether it has an upload.
-  cluster.membersFormat = 5;
+  // Without `behindMs`, the format of the state shows whether it has an upload.
+  cluster.omittedFields = ["behindMs"];
   const [client, other] = [cluster.connect(), cluster.connect()];
   client.call("SET k old");
   const entries = { left: Number.POSITIVE_INFINITY };
@@ -73,13 +73,5 @@ describe("given a large value", () => {
     expect([cluster.cache.item(0, "k").value, cluster.cache.stateFormat()]).toEqual(["old", 3]);
     cluster.connect(cluster.b).call(["SET", "k", `next ${large}`]);
     expect(cluster.cache.item(0, "k").value === `next ${large}`).toBe(true);
-  });
-
-  test("given a member of format 3, then it is logged as that member expects", () => {
-    const { cluster, client } = slowCluster();
-    cluster.membersFormat = 3;
-    client.call(["SET", "k", large]);
-    expect(cluster.log.some((entry) => entry.includes('["upload"'))).toBe(false);
-    expect(cluster.cache.item(0, "k").value === large).toBe(true);
   });
 });

@@ -43,7 +43,7 @@ export class Uploads {
 
   /** Whether a command that writes should wait for an upload. */
   isNeededFor(request: Request): boolean {
-    return request.some(isLarge) && this.#copy.settings.logsDifferences?.() === true;
+    return request.some(isLarge);
   }
 
   /** Runs the job of these requests after their upload. */

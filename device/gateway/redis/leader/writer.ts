@@ -2,7 +2,6 @@
 
 import type { Call, Client, FinishedCall } from "../../../client/client.ts";
 import { type CacheEntry, outOfOrder, type Part, pack } from "../../../machine/cache/index.ts";
-import { hasFormat6 } from "../../formats.ts";
 import type { Candidate } from "../backend.ts";
 import type { Clock } from "./clock.ts";
 import type { Context } from "./context.ts";
@@ -107,8 +106,14 @@ export class Writer {
     const { path, token } = this.#node;
     const fence = this.#context.rules.fenceOf({ path, czxid: token });
     const number = this.#last.token === token ? this.#last.number + 1 : 1;
-    const behind = hasFormat6(this.#context.host) ? { behindMs: this.#clock.behindMs } : {};
-    const entry: CacheEntry = { fence, token, number, nowMs: batch.nowMs, ...behind, ...part.value };
+    const entry: CacheEntry = {
+      fence,
+      token,
+      number,
+      nowMs: batch.nowMs,
+      behindMs: this.#clock.behindMs,
+      ...part.value,
+    };
     this.#context.observer?.sent?.(entry, batch.number);
     return { entry, sentUs: nowUs, handle: null, committedUs: Number.POSITIVE_INFINITY };
   }

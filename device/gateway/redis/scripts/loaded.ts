@@ -11,9 +11,6 @@ import { maxmemoryBytesOf } from "../settings.ts";
 const scriptsMax = 1_000;
 const maxmemoryShare = 1 / 8;
 
-/** A command that boards before format 6 cannot apply. */
-const ofFormat6 = { changes: [["flush", scriptDatabase]] };
-
 /** The loaded scripts in a leader's copy. */
 export class LoadedScripts {
   readonly #context: Context;
@@ -33,10 +30,10 @@ export class LoadedScripts {
     return typeof value === "string" ? value : undefined;
   }
 
-  /** Stores a script, unless a member needs an update or the quota has no room. Then only this leader has it. */
+  /** Stores a script, unless the quota has no room. Then only this leader has it. */
   add(sha: string, text: string): void {
-    const { host, settings } = this.#context;
-    if (this.textOf(sha) !== undefined || (host.whyNotUsable?.("cache", ofFormat6) ?? null) !== null) return;
+    const { settings } = this.#context;
+    if (this.textOf(sha) !== undefined) return;
     const growth = { bytes: overheadBytes + sha.length + text.length, keys: 1 };
     let roomBytes = maxmemoryShare * maxmemoryBytesOf(settings) - growth.bytes;
     if (roomBytes < 0 || !this.#memory.fitsQuota(growth)) return;

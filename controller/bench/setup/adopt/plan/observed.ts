@@ -14,7 +14,6 @@ export type ObservedCluster = {
   readonly statuses: BoardStatuses;
   /** `null` without a leader. */
   readonly survey: FullSurvey | null;
-  readonly formatOf: (board: string) => number | undefined;
   /** The boot number of each board's process. Of two with one name, that of the one with a leader. */
   readonly boots: ReadonlyMap<string, number>;
   /** The machine at each board's address, if it accepts the bench's SSH login, and is installed as that board. */
@@ -63,7 +62,6 @@ export type Bootstrap = {
 export const silentCluster: ObservedCluster = {
   statuses: new Map(),
   survey: null,
-  formatOf: () => undefined,
   boots: new Map(),
   residents: new Map(),
   otherKeys: [],

@@ -238,7 +238,6 @@ export class RackModel extends ModelBoards {
     return {
       statuses,
       survey: leader === null || cluster === undefined ? null : { statuses, leader, topics: this.topicsOf(cluster) },
-      formatOf: () => 8,
       boots: new Map([...answering].map(([board, { boot }]) => [board, boot ?? 0])),
       residents: new Map(
         names.flatMap((board) => {

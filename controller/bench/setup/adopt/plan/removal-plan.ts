@@ -33,7 +33,7 @@ export function planRemoval<M extends Machine>(observed: Observed<M>): Plan<M> {
 
   const boards = leaving.filter((name) => membersIn(survey).some(({ board }) => board === name));
   refuse(machines.flatMap((machine) => possibleCopy(machine, boards, observed)));
-  const { plan, removal } = planMemberRemoval({ boards, formatOf: cluster.formatOf }, survey, null);
+  const { plan, removal } = planMemberRemoval({ boards }, survey, null);
   const obstacles = [
     ...plan.obstacles.flatMap((text) => text.split("\n")),
     ...neededBrokers(observed, leaving, staying),
