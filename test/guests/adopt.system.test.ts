@@ -1,3 +1,4 @@
+import { writeFileSync } from "node:fs";
 import { beforeAll, describe, expect, test } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { homeParts } from "./home.fixture.ts";
@@ -80,5 +81,18 @@ describe.skipIf(lacks(...homeParts))("three Pis that already run, as in hardware
     await expectWholeCluster(home);
     expect(await home.type("adrift get greeting")).toContain("hello");
     await expectValidRun(home, run);
+  });
+
+  test("a user's own nodes run on Adrift's Node, also on the Pi that has Node 20", async () => {
+    const program = `require("node:readline").createInterface({ input: process.stdin }).on("line", (line) => {
+      const { src, dest, body } = JSON.parse(line);
+      const reply = { ...body, type: body.type + "_ok", in_reply_to: body.msg_id };
+      console.error("runs on", process.version);
+      console.log(JSON.stringify({ src: dest, dest: src, body: reply }));
+    });`;
+    writeFileSync(home.pathOf("echo.cjs"), program);
+    const { screen } = await home.attempt("adrift test -w echo --bench rack --time-limit 3 -- node echo.cjs");
+    const versions = await home.type("grep -rho 'runs on v[0-9.]*' runs/latest/ | sort -u");
+    expect(versions.trim(), screen).toBe(`runs on ${process.version}`);
   });
 });

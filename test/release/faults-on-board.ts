@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdtempSync } from "node:fs";
+import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
 import { Overlay } from "../../controller/tester/boards/agent/overlay.ts";
 import { Workspace } from "../../controller/tester/boards/agent/workspace.ts";
 import type { AgentSetup, Tunnels } from "../../controller/tester/boards/protocol.ts";
@@ -25,6 +25,8 @@ const setup: AgentSetup = {
   faults: ["power-cut", "disk-full", "clock-jump"],
   network,
 };
+mkdirSync("/usr/local/bin", { recursive: true });
+writeFileSync("/usr/local/bin/node", "#!/bin/sh\necho v20.19.0\n", { mode: 0o755 });
 const folder = mkdtempSync("/var/lib/adrift-nodes-");
 const workspace = new Workspace(folder, "pi-1", setup, new Overlay("pi-1", network, false));
 const { disk, clock, unconfined } = workspace;
@@ -32,7 +34,7 @@ assert.equal(unconfined, null);
 if (typeof disk === "string") assert.fail(disk);
 
 assert.equal(asNode("node --version"), `${process.version}\n`);
-process.stdout.write("The node finds the board's Node.\n");
+process.stdout.write("The node finds Adrift's Node, also beside an older one.\n");
 
 asNode("echo kept >flushed; sync flushed .; seq 1000 >unflushed");
 await disk.cutPower(() => Promise.resolve(), createRandom("release"));

@@ -186,10 +186,15 @@ export class Workspace {
     const program = name === "python3" ? (findPython(name) ?? name) : name;
     const [file = "", ...args] = [...this.#adapterWords(process.execPath, this.#home), program, ...given];
     const environment = withPythonSettings(
-      { ...process.env, PATH: searchPath.join(delimiter), ...this.#variablesIn(this.#home) },
+      { ...process.env, PATH: this.#searchPath(dirname(process.execPath)).join(delimiter), ...this.#variablesIn(this.#home) },
       join(this.#home, sitecustomizePath),
     );
     return { file, args, folder: join(this.#home, "files", folder), environment };
+  }
+
+  /** On a rack, the folder with Adrift's Node comes first, because the system's Node may be older. */
+  #searchPath(nodeFolder: string): readonly string[] {
+    return this.#setup.isRemote ? [nodeFolder, ...searchPath] : searchPath;
   }
 
   /** The words before the command of an HTTP server; none for other programs. The paths are as the program sees them. */
@@ -341,7 +346,7 @@ export class Workspace {
     const withoutNamespace = network?.kind === "loopback" ? ["unshare"] : ["unshare", "--net"];
     const unshare = this.namespace === null ? withoutNamespace : [`--net=${this.namespace}`, "unshare"];
     // The last folder has the agent's own Node.js, which may be installed where the program's user cannot reach it.
-    const path = [...searchPath, "/usr/bin", "/bin", `${inside}/bin`].join(":");
+    const path = [...this.#searchPath(`${inside}/bin`), "/usr/bin", "/bin", `${inside}/bin`].join(":");
     return {
       file: "setpriv",
       args: [
