@@ -10,8 +10,13 @@ node_folder=$root/opt/adrift/node
 # Prints what this system lacks for Node, and how to get it; nothing if it has everything.
 node_problem() {
   if [ -e "$root/usr/lib/$(uname -m)-linux-gnu/libatomic.so.1" ]; then return; fi
-  printf '%s' "Node $node_major needs the library libatomic1, which this system lacks. Run \"sudo apt-get install libatomic1\" on it." \
-    " Without Internet, copy that package's file to it, and run \"sudo dpkg -i libatomic1_*.deb\"."
+  printf '%s' "Node $node_major needs the library libatomic1, which this system lacks. "
+  if [ -f "$root/boot/firmware/adrift.image" ]; then
+    printf '%s' "Build Adrift's image anew, and write the card with it: \"adrift flash BOARD --image FILE --drive DRIVE --join\"."
+  else
+    printf '%s' "Run \"sudo apt-get install libatomic1\" on it." \
+      " Without Internet, copy that package's file to it, and run \"sudo dpkg -i libatomic1_*.deb\"."
+  fi
 }
 
 # Prints the version of Adrift's own Node. Fails if the service has none that is new enough and runs.

@@ -57,6 +57,10 @@ test.each([
   expect(sh("own_node_version; ls opt/adrift").stdout).toBe("v26.1.0\nbin\nnode\n");
 });
 
+test("an early image of Adrift, which has neither libatomic nor apt, must be replaced", () => {
+  expect(sh("install -D /dev/null boot/firmware/adrift.image; node_problem").stdout).toContain("--image FILE");
+});
+
 test("a system without libatomic gets the command that installs it", () => {
   expect(sh("node_problem").stdout).toContain('"sudo apt-get install libatomic1"');
   expect(sh('install -D /dev/null "usr/lib/$(uname -m)-linux-gnu/libatomic.so.1"; node_problem').stdout).toBe("");
