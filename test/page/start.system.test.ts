@@ -38,6 +38,15 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     }
   });
 
+  test("given a browser that is too old, then the page and the labs name the versions that they need", async () => {
+    const page = await browser().newPage();
+    await page.addInitScript("delete Uint8Array.fromBase64");
+    for (const file of ["index.html", "labs.html"]) {
+      await page.goto(new URL(file, addressOf("")).href);
+      expect(await page.locator("#page").textContent()).toMatch(/too old for Adrift\. Use Chrome \d+/);
+    }
+  });
+
   test("when cables are cut and plugged in, then the sentence follows, and agrees with the panels", async () => {
     const page = await open("");
     const sentence = (text: string) => page.getByRole("status").filter({ hasText: text }).innerText();

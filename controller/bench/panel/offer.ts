@@ -37,10 +37,7 @@ export type Offer = {
  * bench of this folder was first, or no socket can be opened, the bench runs without a panel.
  */
 export async function offerBench(folder: string, kind: RealKind): Promise<Offer> {
-  let serve: Offer["serve"] = () => undefined;
-  const served = new Promise<PanelBench>((resolve) => {
-    serve = resolve;
-  });
+  const { promise: served, resolve: serve } = Promise.withResolvers<PanelBench>();
   const sockets = new Set<Socket>();
   /** The connection of the one panel that may act. */
   let panel: Socket | null = null;

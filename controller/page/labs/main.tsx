@@ -4,6 +4,7 @@ import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
 import { messageOf } from "../../../device/errors.ts";
 import { type CourseStep, nextStep } from "../../course/syllabus/course.ts";
+import { requireBrowser } from "../tab/frame/require-browser.ts";
 import { loadScript } from "../tab/load-script.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { finishStep, stateOf } from "../tab/progress.ts";
@@ -18,6 +19,7 @@ import type { LabTools } from "./tools.ts";
 declare const adriftLabTools: LabTools;
 
 const root = document.getElementById("page") ?? document.body;
+requireBrowser(root);
 const shown = signal<AppProps>({ labs: [], attempt: null, fault: null });
 
 /** Loaded while the learner reads the list. */

@@ -11,14 +11,16 @@ import { withExtras } from "./extras.ts";
 import { findRun, lacksExperiment } from "./found-run.ts";
 import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
+import { requireBrowser } from "./frame/require-browser.ts";
 import { Player } from "./player.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
 import { keepNamesUnbroken } from "./unbroken-text.ts";
 
+const root = document.getElementById("page") ?? document.body;
+requireBrowser(root);
 keepNamesUnbroken();
 const embedded = readEmbedded();
-const root = document.getElementById("page") ?? document.body;
 const engine = new Engine(
   startWorker,
   (reason) => {

@@ -24,7 +24,7 @@ export function handshakeOf(
 ): Handshake {
   const { session } = request;
   const timeoutMs = Math.min(Math.max(request.timeoutMs, sessionTimeoutMsMin), sessionTimeoutMsMax);
-  const password = session === 0 ? createPassword() : hexOf(request.password);
+  const password = session === 0 ? createPassword() : request.password.toHex();
   const identities: readonly Identity[] = [["ip", address]];
   const step: Step =
     session === 0
@@ -43,10 +43,6 @@ export function writeHandshake(output: RecordWriter, handshake: Handshake, { res
   }
   writeConnected(output, { timeoutMs, session, password: bytesOfHex(password), hasReadOnly });
   return true;
-}
-
-function hexOf(bytes: Uint8Array): string {
-  return Array.from(bytes, (byte) => byte.toString(16).padStart(2, "0")).join("");
 }
 
 function bytesOfHex(text: string): Uint8Array {
