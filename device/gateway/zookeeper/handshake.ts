@@ -41,10 +41,6 @@ export function writeHandshake(output: RecordWriter, handshake: Handshake, { res
     writeConnected(output, { timeoutMs: 0, session: 0, password: new Uint8Array(16), hasReadOnly });
     return false;
   }
-  writeConnected(output, { timeoutMs, session, password: bytesOfHex(password), hasReadOnly });
+  writeConnected(output, { timeoutMs, session, password: Uint8Array.fromHex(password), hasReadOnly });
   return true;
-}
-
-function bytesOfHex(text: string): Uint8Array {
-  return Uint8Array.from({ length: text.length / 2 }, (_, at) => Number.parseInt(text.slice(2 * at, 2 * at + 2), 16));
 }
