@@ -85,8 +85,9 @@ export class Connections {
     connection.received += 1;
   }
 
-  /** Returns where to write one frame for a client. */
+  /** Returns where to write one frame for a client. It is never sent if the connection is closed, since that has lost its events. */
   outputOf(connection: Connection): Connection["output"] {
+    if (connection.state === "closed") return connection.output;
     this.#withOutput.add(connection);
     this.statistics.sent += 1;
     connection.sent += 1;
