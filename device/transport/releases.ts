@@ -2,10 +2,18 @@
 
 import type { BoardStatus } from "./envelope.ts";
 
-/** The `formatMax` of the previous release, 0.7.0. */
+/** The oldest release from which a rolling update works, and to which a board can go back. */
+export const previousRelease = "0.7.0";
+
+/** The `formatMax` of that release. */
 export const previousFormatMax = 8;
 
-/** Whether a board runs a release before the previous one. */
+/** Whether a board or a program is of a release before the previous one. One that runs from its sources has no number, and is not. */
 export function isTooOld({ version }: Pick<BoardStatus, "version">): boolean {
-  return /^0\.[0-6]\./.test(version);
+  return rankOf(version) < rankOf(previousRelease);
+}
+
+function rankOf(version: string): number {
+  const [, major, minor] = /^(\d+)\.(\d+)\./.exec(version) ?? [];
+  return 1_000 * Number(major) + Number(minor);
 }

@@ -2,6 +2,7 @@
 
 import { resolve } from "node:path";
 import { ConnectError } from "../../../device/mqtt/client.ts";
+import { previousRelease } from "../../../device/transport/releases.ts";
 import { confirms } from "../../base/answer.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { type ExitStatus, exitStatus, type Shell } from "../../base/shell.ts";
@@ -12,7 +13,6 @@ import type { NodeChange } from "../../bench/setup/deploy/board-state.ts";
 import type { BoardOutcome } from "../../bench/setup/deploy/deploy.ts";
 import { getArchives, isChanged } from "../../bench/setup/deploy/needs.ts";
 import { readProgram } from "../../bench/setup/deploy/program.ts";
-import { previousRelease } from "../../bench/setup/deploy/releases.ts";
 import {
   findRack,
   isDone,

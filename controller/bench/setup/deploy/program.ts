@@ -6,8 +6,8 @@ import { readFile } from "node:fs/promises";
 import { dirname, join } from "node:path";
 import { promisify } from "node:util";
 import { messageOf } from "../../../../device/errors.ts";
+import { isTooOld, previousRelease } from "../../../../device/transport/releases.ts";
 import { BenchFailure } from "../../../base/bench.ts";
-import { isOutdated, previousRelease } from "./releases.ts";
 
 /** A board's program. */
 export type Program = ProgramFile & {
@@ -29,7 +29,7 @@ const versionWithinMs = 15_000;
 export async function readProgram(file: string): Promise<Program> {
   const board = await readProgramFile(file);
   const version = await readVersion(file);
-  if (isOutdated(version)) {
+  if (isTooOld({ version })) {
     const advice = "To return to it, restore a copy of all data directories from before the upgrade.";
     throw new BenchFailure(
       `${file} is version ${version}, but boards can go back only to ${previousRelease}. ${advice}`,

@@ -1,10 +1,5 @@
 import { expect, test } from "vitest";
-import { isOutdated, whyNotOpen } from "./releases.ts";
-
-test("only versions before the previous release are outdated", () => {
-  const versions = ["0.1.0", "0.6.0", "0.6.12", "0.7.0", "0.7.0+own", "0.7.1", "0.10.0", "1.0.0"];
-  expect(versions.filter(isOutdated)).toEqual(["0.1.0", "0.6.0", "0.6.12"]);
-});
+import { whyNotOpen } from "./releases.ts";
 
 test.each([
   ["// adrift-label-max 8\n", 8, null],

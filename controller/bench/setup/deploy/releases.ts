@@ -1,12 +1,4 @@
-/** Which releases may share a cluster, and which data a program opens: see `docs/reference/formats.md`. */
-
-/** The oldest release from which a rolling update works, and to which a board can go back. */
-export const previousRelease = "0.7.0";
-
-/** Whether a version, such as `0.6.0`, is older than the previous release. */
-export function isOutdated(version: string): boolean {
-  return version.localeCompare(previousRelease, "en", { numeric: true }) < 0;
-}
+/** Which data a board's program opens, and which Node it needs: see `docs/reference/formats.md`. */
 
 /** The highest label of a data directory that a board's program opens, by its text. Version 0.1.0 lacks that line. */
 export function labelMaxOf(program: string): number {

@@ -2,6 +2,7 @@
 
 import { dirname, resolve } from "node:path";
 import { protocols } from "../../../../device/gateway/protocols.ts";
+import { isTooOld, previousRelease } from "../../../../device/transport/releases.ts";
 import { type Bench, parseBench } from "../../../../hardware/bench.ts";
 import type { Replication } from "../../../../hardware/model.ts";
 import { BenchFailure } from "../../../base/bench.ts";
@@ -20,7 +21,6 @@ import { type BoardOutcome, type DeployParts, deploy, switchReplication } from "
 import { type BoardNeeds, downloadLibraries, findNeeds, isChanged, surveyBoards } from "./needs.ts";
 import { effectsOfRestart, inOrder, isLeader, whyNotWithout } from "./order.ts";
 import type { Program } from "./program.ts";
-import { isOutdated, previousRelease } from "./releases.ts";
 import { withSettingsOf } from "./settings.ts";
 import { type TogetherParts, updateTogether } from "./together.ts";
 
@@ -108,7 +108,7 @@ export async function planRollout(
     const release = typeof state === "object" ? state.release : statuses.get(name)?.version;
     if (typeof state === "object" && state.isHeld) held.push(name);
     if (release === undefined && !rack.boards.includes(name)) absent.push(name);
-    if (typeof release === "string" && isOutdated(release)) outdated.set(name, release);
+    if (typeof release === "string" && isTooOld({ version: release })) outdated.set(name, release);
   }
   const leftOut = [...outdated.keys(), ...held].filter((board) => !rack.boards.includes(board));
   if (leftOut.length > 0) {
