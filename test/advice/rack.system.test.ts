@@ -6,11 +6,10 @@ import { noteCall } from "../../controller/base/advice.ts";
 import { version } from "../../controller/base/version.ts";
 import { EventLog } from "../../controller/bench/running/event-log/event-log.ts";
 import { RackOfProcesses, rackParts } from "../../controller/bench/setup/deploy/rack-of-processes.fixture.ts";
-import { judgeCluster } from "../../controller/bench/setup/doctor/boards.ts";
 import { Threads } from "../../device/board/gateways/threads.ts";
 import { freePort } from "../../device/mqtt/free-port.fixture.ts";
 import { lacks } from "../parts.fixture.ts";
-import { messageWithoutLeader, reportOf } from "./stand-ins.fixture.ts";
+import { messageWithoutLeader } from "./stand-ins.fixture.ts";
 import { commandsIn, failureOf, User } from "./user.fixture.ts";
 
 describe.skipIf(lacks(...rackParts))("given a rack", () => {
@@ -46,8 +45,8 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
   /** Lets functions that a test calls directly advise as they do within a command. */
   const withinCommand = () => onTestFinished(noteCall(user.shell.folder, { bench: rack.benchFile, as: "anna" }));
 
-  async function makeOlder(): Promise<string> {
-    user.write(join(rack.folder, "pi-1/opt/adrift/board.mjs"), rack.program.replaceAll(version, "0.0.9"));
+  async function changeVersion(): Promise<string> {
+    user.write(join(rack.folder, "pi-1/opt/adrift/board.mjs"), rack.program.replaceAll(version, "9.9.9"));
     await restart("pi-1");
     return await until(doctor, /Bring\s+all/);
   }
@@ -97,12 +96,9 @@ describe.skipIf(lacks(...rackParts))("given a rack", () => {
   });
 
   test("when a board has another version, then the advised deploy updates it [setup/doctor/boards.ts]", async () => {
-    const message = await makeOlder();
-    withinCommand();
-    const clocks = judgeCluster([reportOf("pi-1", {}, 3_600_000)]).find(({ where }) => where === "clocks");
-    expect(commandsIn(clocks?.advice ?? "")).toEqual(commandsIn(message, "deploy"));
+    const message = await changeVersion();
     await user.follow(message, "deploy");
-    expect(await doctor()).not.toContain("0.0.9");
+    expect(await doctor()).not.toContain("9.9.9");
   });
 
   test("when a board lacks its program for scripts, then its advice installs it [device/board/gateways/threads.ts]", async () => {

@@ -184,7 +184,7 @@ class StandInBoard {
       lastIndex: this.#state.commitIndex,
       voters: [this.name],
       learners: [],
-      version: "0.0.0",
+      version: "0.7.0",
       carrier: null,
     };
   }

@@ -37,12 +37,6 @@ describe("a board", () => {
       "warning",
       /version 1\.1\.0, and this machine 1\.2\.0/,
     ],
-    [
-      "of version 0.1.0",
-      { ...well, status: { ...status, version: "0.1.0" } },
-      "warning",
-      /can lose acknowledged writes/,
-    ],
     ["without carrier", { ...well, status: { ...status, carrier: false } }, "warning", /no carrier/],
     ["with an expired certificate", { ...well, status: { ...status, keysExpireAtMs: 0 } }, "wrong", /expired on 1970/],
     ["that has recorded under-voltage", { ...well, underVoltage: "earlier" }, "warning", /under-voltage/],

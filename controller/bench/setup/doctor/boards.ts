@@ -43,8 +43,6 @@ const youngMs = 30_000;
 const nearlyFull = 0.8;
 /** The version of a program that was not bundled. */
 const withoutVersion = "unbundled";
-/** The version of three releases, which a status does not distinguish: see `docs/reference/formats.md`. */
-const unsafeVersion = "0.1.0";
 
 /** How a board runs: as a service on its own machine, or as a process that was started by hand. */
 export type BoardPlace = "service" | "process";
@@ -141,7 +139,7 @@ function logOf(place: BoardPlace): string {
     : "Its log shows why: see the output of its process, or DIR/logs for a local bench with --data DIR.";
 }
 
-/** Judges the state by the leader's numbers, since the leader applies the quota. Older versions report none. */
+/** Judges the state by the leader's numbers, since the leader applies the quota. */
 function quotaFindings({ space }: BoardStatus, reports: readonly BoardReport[]): Finding[] {
   if (space === undefined) return [];
   const { stateBytes, quotaBytes } = space;
@@ -184,9 +182,6 @@ function roleFindings(board: string, status: BoardStatus | null, place: BoardPla
 function versionFindings(board: string, status: BoardStatus | null, ours: string): Finding[] {
   const theirs = status?.version ?? withoutVersion;
   const cure = `Update it with "${benchCommand("deploy")}".`;
-  if (theirs === unsafeVersion) {
-    return [warning(board, `it runs version ${theirs}, some builds of which can lose acknowledged writes`, cure)];
-  }
   if (theirs === ours || theirs === withoutVersion) return [];
   return [warning(board, `it runs version ${theirs}, and this machine ${ours}`, cure)];
 }
@@ -217,7 +212,7 @@ function clockFindings(reports: readonly BoardReport[]): Finding[] {
   }
   const [other, byMs] = spreadMs < noticedMs ? ["this machine", latest.aheadMs] : [earliest.board, spreadMs];
   const sessions = spreadMs > sessionLimits.timeToLiveMs ? " After a failover, clients may need new sessions." : "";
-  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Boards take this machine's time from version 0.2.0 on: "${benchCommand("deploy")}".`;
+  const advice = `This shifts ${harm}, but no time to live (EX).${sessions} Check the time on this machine and on the boards.`;
   return [warning("clocks", `that of ${latest.board} is ${lengthOf(byMs)} ahead of that of ${other}`, advice)];
 }
 
