@@ -851,7 +851,7 @@ components:
     statusPayload:
       type: object
       additionalProperties: false
-      required: [v, from, boot, connection, seq, online, status]
+      required: [v, from, boot, seq, online, status]
       properties:
         v: { $ref: "#/components/schemas/version" }
         from: { $ref: "#/components/schemas/boardName" }
@@ -860,6 +860,7 @@ components:
           description: >-
             The number of the board's connection to this broker. A will is composed when its connection begins, so its `seq` is
             lower than that of later statuses; it is outdated only if a status of a later connection has arrived.
+            A missing one is read as 0, so that a board of any release can be named.
           $ref: "#/components/schemas/whole"
         seq: { $ref: "#/components/schemas/whole" }
         online: { type: boolean }
