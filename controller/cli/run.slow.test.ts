@@ -237,7 +237,7 @@ describe("adrift replay", () => {
     );
     const { status, out, err } = await adrift(["replay", "latest"]);
     expect([status, out]).toEqual([64, ""]);
-    expect(err).toMatch(/npx adrift-raft@0\.0\.1 replay .*adrift open/s);
+    expect(err).toMatch(/with Adrift 0\.0\.1.*npx --no-install adrift replay .*adrift open/s);
   });
 
   it.each([

@@ -29,11 +29,11 @@ export function needsItsRelease(path: string, origin: Origin, options: readonly 
 
 /** Says how to repeat a run with the release that recorded it, and how to view it with this one. */
 export function releaseAdvice(path: string, { kind, versions }: Origin, options: readonly string[] = []): string {
-  const viewing = `"${adrift} open ${commandText([path])}" shows the run as it was stored.`;
-  // The run may come from someone else, and npx would take a URL in the place of a version.
-  if (!/^\d+\.\d+\.\d+$/.test(versions.adrift)) return viewing;
-  const command = commandText(["npx", `adrift-raft@${versions.adrift}`, "replay", path, ...options]);
+  const command = commandText(["npx", "--no-install", "adrift", "replay", path, ...options]);
   const needsNode = kind === "program" && versions.node !== process.version;
   const node = needsNode ? ` For a Node.js program, also use Node ${printable(versions.node)}.` : "";
-  return `The release that recorded it can repeat it.${node}\n  ${command}\n${viewing}`;
+  return (
+    `To repeat it, run this in a checkout or a project with Adrift ${printable(versions.adrift)}.${node}\n  ${command}\n` +
+    `"${adrift} open ${commandText([path])}" shows the run as it was stored.`
+  );
 }

@@ -85,7 +85,8 @@ describe.each(inject("isThorough") ? releases : releases.slice(0, 1))("given the
       const { status, out, err } = await adrift(["replay", run]);
       if (status === 0) return expect(out).toMatch(/^THE SAME/);
       const { versions } = JSON.parse(read(run, "run.json"));
-      expect(out + err).toContain(`npx adrift-raft@${versions.adrift} replay ${join(folder, run)}\n`);
+      expect(out + err).toContain(`a project with Adrift ${versions.adrift}.`);
+      expect(out + err).toContain(`npx --no-install adrift replay ${join(folder, run)}\n`);
       expect(out + err).toContain(`adrift open ${join(folder, run)}`);
       if (versions.adrift !== version) expect([status, out]).toEqual([64, ""]);
     },

@@ -37,7 +37,7 @@ test("a failure of 0.7.0 is repeated, also with the repaired program, and a diff
   expect(await adrift(["replay", "latest"])).toMatchObject({ status: 0 });
   writeFileSync(join(folder, "echo.mjs"), echo("echo"));
   const { out } = await adrift(["replay", "latest"]);
-  expect(out).toMatch(/DIFFERENT.*the stored verdict stands.*npx adrift-raft@0\.7\.0 replay .*adrift open/s);
+  expect(out).toMatch(/DIFFERENT.*the stored verdict stands.*with Adrift 0\.7\.0.*adrift replay .*adrift open/s);
   expect(out).not.toContain("Was the program changed");
 });
 
@@ -45,13 +45,7 @@ test.each([[""], [" --node n0 -- node other.js"]])("a run of 0.6.0 is left to th
   await storeAs(9, "0.6.0");
   const { status, out, err } = await adrift(`replay latest${options}`.split(" "));
   expect([status, out]).toEqual([64, ""]);
-  expect(err).toContain(`  npx adrift-raft@0.6.0 replay ${join(folder, "runs/latest")}${options}\n`);
-});
-
-test("a run cannot make the advised command install another package", async () => {
-  await storeAs(9, "npm:other");
-  const { status, err } = await adrift(["replay", "latest"]);
-  expect([status, err]).toEqual([64, expect.not.stringContaining("adrift-raft@")]);
+  expect(err).toContain(`with Adrift 0.6.0.\n  npx --no-install adrift replay ${join(folder, "runs/latest")}${options}\n`);
 });
 
 const server = `#!/usr/bin/env node
