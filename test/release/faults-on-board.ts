@@ -2,7 +2,7 @@
 
 import assert from "node:assert/strict";
 import { execFileSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, writeFileSync } from "node:fs";
+import { mkdtempSync } from "node:fs";
 import { Overlay } from "../../controller/tester/boards/agent/overlay.ts";
 import { Workspace } from "../../controller/tester/boards/agent/workspace.ts";
 import type { AgentSetup, Tunnels } from "../../controller/tester/boards/protocol.ts";
@@ -25,8 +25,6 @@ const setup: AgentSetup = {
   faults: ["power-cut", "disk-full", "clock-jump"],
   network,
 };
-mkdirSync("/usr/local/bin", { recursive: true });
-writeFileSync("/usr/local/bin/node", "#!/bin/sh\necho v20.19.0\n", { mode: 0o755 });
 const folder = mkdtempSync("/var/lib/adrift-nodes-");
 const workspace = new Workspace(folder, "pi-1", setup, new Overlay("pi-1", network, false));
 const { disk, clock, unconfined } = workspace;

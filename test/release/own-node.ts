@@ -46,6 +46,8 @@ try {
   log([facts.versions, facts.space, ...findings].join("\n"));
   assert.match(findings.join("\n"), /^ok: card .*\nunchecked: .*supply.*$/);
 
+  // An owner's older Node, which a confined node must not get.
+  await run(board, "echo 'echo v20.19.0' | install -D /dev/stdin /usr/local/bin/node");
   log(await run(board, "/opt/adrift/bin/node /boot/firmware/faults.mjs"));
 } finally {
   await bench.close();
