@@ -34,6 +34,7 @@ const directWriters = [
   "controller/cli/process.ts",
   "controller/base/terminal.ts",
   "device/board/main.ts",
+  "controller/bench/setup/node/save-node.ts",
   // They write only fixed text, or share the terminal with another process of Adrift.
   "controller/bench/netns/enter.ts",
   "controller/bench/netns/relays.ts",

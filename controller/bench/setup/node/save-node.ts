@@ -6,12 +6,13 @@
 
 import { writeFileSync } from "node:fs";
 import { resolve } from "node:path";
+import { printable } from "../../../../device/printable.ts";
 import { exitStatus, UserError } from "../../../base/shell.ts";
 import { cardPlatform, readNodeArchive } from "./node-archive.ts";
 import { downloadNode, nodeReleaseUrl } from "./node-download.ts";
 
 const [out = "", file] = process.argv.slice(2);
-const log = (line: string): void => void process.stderr.write(`${line}\n`);
+const log = (line: string): void => void process.stderr.write(`${printable(line)}\n`);
 
 try {
   const { content } =

@@ -186,7 +186,11 @@ export class Workspace {
     const program = name === "python3" ? (findPython(name) ?? name) : name;
     const [file = "", ...args] = [...this.#adapterWords(process.execPath, this.#home), program, ...given];
     const environment = withPythonSettings(
-      { ...process.env, PATH: this.#searchPath(dirname(process.execPath)).join(delimiter), ...this.#variablesIn(this.#home) },
+      {
+        ...process.env,
+        PATH: this.#searchPath(dirname(process.execPath)).join(delimiter),
+        ...this.#variablesIn(this.#home),
+      },
       join(this.#home, sitecustomizePath),
     );
     return { file, args, folder: join(this.#home, "files", folder), environment };
