@@ -38,6 +38,8 @@ const files = [
   "controller/tester/boards/remote-cluster.ts",
   "controller/runs/real-time.ts",
   "controller/bench/setup/backup/rack-folder.ts",
+  "controller/bench/setup/deploy/together.ts",
+  "controller/bench/setup/doctor/systems.ts",
   "device/board/broker-main.ts",
   "device/replica/data-directory/obstacles.ts",
 ];

@@ -2,7 +2,7 @@
 
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, test } from "vitest";
+import { afterAll, beforeAll, describe, expect, test, vi } from "vitest";
 import { lacks } from "../parts.fixture.ts";
 import { lacksHistory, type Release } from "../upgrades/release.fixture.ts";
 import { type Home, homeParts } from "./home.fixture.ts";
@@ -70,11 +70,14 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
       await home.type(`${adopt} pi@one.local pi@three.local --node ${node20Archive}`);
       await home.type(`${adopt} pi@two.local`);
       writers = await Writers.start(home, "/home/ada/pis");
+    });
+
+    test("the clients are served by the previous release on Node 20", async () => {
       await writers.expectProgress();
+      expect(await runningOn(home, boards)).toEqual([before, before, before]);
     });
 
     test("doctor and a dry run show each board's Node", async () => {
-      expect(await runningOn(home, boards)).toEqual([before, before, before]);
       expect(await home.type("adrift doctor")).toContain("it has Node v20.19.0");
       const unchanged = await files();
       const screen = await home.type(`NODEJS_ORG_MIRROR=${mirror}/missing adrift deploy --dry-run`);
@@ -178,11 +181,14 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
         await home.guest(name).install(home.pathOf(`${name}.img`));
       }
       await Promise.all(boards.map((name) => home.guest(name).switchOn()));
-      const isActive = (name: string) => home.guest(name).sh("systemctl is-active adrift || true");
-      for (const name of boards)
-        await expect.poll(() => isActive(name), { ...slowly, timeout: 600_000 }).toBe("active\n");
+      const isActive = (name: string) => home.guest(name).sh("systemctl is-active adrift");
+      for (const name of boards) await vi.waitFor(() => isActive(name), { ...slowly, timeout: 600_000 });
       writers = await Writers.start(home, "/home/ada/pis");
+    });
+
+    test("the clients are served by the previous release on Node 20", async () => {
       await writers.expectProgress();
+      expect(await runningOn(home, boards)).toEqual([before, before, before]);
     });
 
     test("when a board does not come back, then it returns to Node 20 and the previous release", async () => {

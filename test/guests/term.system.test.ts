@@ -1,14 +1,8 @@
-import type { ChildProcessWithoutNullStreams } from "node:child_process";
-import { once } from "node:events";
-import { writeFileSync } from "node:fs";
-import { join } from "node:path";
-import { createInterface } from "node:readline";
-import { build } from "esbuild";
 import { beforeAll, describe, expect, test } from "vitest";
-import type { HistoryEvent } from "../../controller/check/history/history.ts";
 import { lacks } from "../parts.fixture.ts";
 import { homeParts } from "./home.fixture.ts";
-import { slowly, useHome } from "./steps.fixture.ts";
+import { Writers } from "./running-writers.fixture.ts";
+import { useHome } from "./steps.fixture.ts";
 
 const boards = ["one", "two", "three", "four", "five"];
 const comment = "# Ask Ada before you unplug these.";
@@ -21,10 +15,8 @@ const sshConfiguration = `Host 192.168.1.*
 
 describe.skipIf(lacks(...homeParts))("a term with Pis, without an edit by hand, while clients write", () => {
   const home = useHome([...boards, "spare"]);
-  const history: HistoryEvent[] = [];
-  let writers: ChildProcessWithoutNullStreams;
+  let writers: Writers;
 
-  const acknowledged = () => history.filter(({ type, op }) => type === "ok" && op === "write");
   /** `current` is a link to the folder that Ada uses. */
   const type = (line: string) => home.type(`cd current; ${line}`);
 
@@ -52,23 +44,15 @@ describe.skipIf(lacks(...homeParts))("a term with Pis, without an edit by hand, 
     const voters = names.toSorted().map((board) => ({ board, role: "voter", isUp: true }));
     expect(members.slice(0, names.length)).toMatchObject(voters);
     expect(members.slice(names.length)).not.toContainEqual(expect.objectContaining({ member: expect.any(String) }));
-    const before = acknowledged().length;
-    await expect.poll(() => acknowledged().length, slowly).toBeGreaterThan(before + 10);
+    await writers.expectProgress();
   }
 
   beforeAll(async () => {
     home.mirrorNode();
-    const laptop = home.guest("laptop");
-    const program = "/usr/local/lib/writers.mjs";
-    const entryPoints = [join(import.meta.dirname, "writers.fixture.ts")];
-    const outfile = join(laptop.root, program);
-    await build({ entryPoints, outfile, bundle: true, format: "esm", platform: "node", packages: "external" });
     await home.type(
       `mkdir first second; ln -s first current; sed -i '1i ${sshConfiguration.replaceAll("\n", "\\n")}' ~/.ssh/config`,
     );
-    writers = laptop.spawn("runuser", "--user=ada", "--", "node", program, "/home/ada/pis/current");
-    writers.stderr.resume();
-    createInterface({ input: writers.stdout }).on("line", (line) => history.push(JSON.parse(line)));
+    writers = await Writers.start(home, "/home/ada/pis/current");
     await Promise.all(boards.map(start));
   });
 
@@ -129,13 +113,5 @@ describe.skipIf(lacks(...homeParts))("a term with Pis, without an edit by hand, 
     expect(await type("adrift doctor")).toMatch(/logins +ok/);
   });
 
-  test("the history is valid, and every acknowledged write is there", async () => {
-    writers.stdin.end();
-    await once(writers, "close");
-    const reads = history.filter(({ type, op }) => type === "ok" && op === "read");
-    const values = new Map(reads.map(({ key, result }) => [key, result]));
-    expect(acknowledged().filter(({ key, value }) => key !== "shared" && values.get(key) !== value)).toEqual([]);
-    writeFileSync(home.pathOf("history.jsonl"), history.map((event) => `${JSON.stringify(event)}\n`).join(""));
-    expect(await home.type("adrift check history.jsonl")).toMatch(/^VALID /m);
-  });
+  test("the history is valid, and every acknowledged write is there", () => writers.expectNothingLost());
 });

@@ -35,7 +35,7 @@ test.each([
   [["freeKiB=200000"], /need 281 MB, but only 204 MB are free/],
   [["freeKiB=200000", "unusedKiB=150000"], null],
   [["sizeKiB=32000000", "freeKiB=280000"], /need 305 MB/],
-  [["nodeProblem=no library"], /neither that nor apt/],
+  [["nodeProblem=no library"], /no library/],
   [["nodeProblem=no library", "hasApt=yes"], null],
 ])("the obstacle to Node 26 on the image with %j: %s", (lines, reason) => {
   expect(whyNotInstallNode(stateOf(...lines))).toEqual(reason && expect.stringMatching(reason));

@@ -63,15 +63,11 @@ export function nodeChangeFor(
 
 /** Why a board cannot get Node 26, and what to do; `null` if it can. */
 export function whyNotInstallNode({ nodeProblem, hasApt, disk }: BoardState): string | null {
-  const newImage =
-    "write its card again with the current image and --join, after which it copies the data from the others";
-  if (nodeProblem !== null && !hasApt) {
-    return `Node ${nodeMajor} needs the library libatomic1, and this system has neither that nor apt. Install it there, or ${newImage}.`;
-  }
+  if (nodeProblem !== null && !hasApt) return nodeProblem;
   const neededBytes = installationBytes + Math.min(reserveBytesMax, disk.sizeBytes / 8);
   if (disk.freeBytes >= neededBytes) return null;
   return (
     `Node ${nodeMajor} and the board's log need ${Math.ceil(neededBytes / 1e6)} MB, but only ${Math.floor(disk.freeBytes / 1e6)} MB are free in /opt. ` +
-    `Delete files there, such as /var/backups/adrift, or topics of the event log. Or ${newImage}.`
+    "Delete files there, such as /var/backups/adrift, or topics of the event log. Or write its card again, with a new image and --join."
   );
 }
