@@ -65,14 +65,14 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
       deploy = `NODEJS_ORG_MIRROR=${mirror} adrift deploy`;
       await copyToLaptop(release, home);
       await Promise.all(boards.map((hostname) => home.startOwned({ hostname, user: "pi", key: home.ownersKey() })));
+    });
+
+    test("the previous release adopts them, and serves the clients on Node 20", async () => {
       await home.guest("two").sh("apt-get update && apt-get install -y nodejs && apt-get purge -y libatomic1");
       const adopt = `NODEJS_ORG_MIRROR=${mirror} ${previousAdrift} adopt`;
       await home.type(`${adopt} pi@one.local pi@three.local --node ${node20Archive}`);
       await home.type(`${adopt} pi@two.local`);
       writers = await Writers.start(home, "/home/ada/pis");
-    });
-
-    test("the clients are served by the previous release on Node 20", async () => {
       await writers.expectProgress();
       expect(await runningOn(home, boards)).toEqual([before, before, before]);
     });
@@ -175,6 +175,9 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
     beforeAll(async () => {
       deploy = `NODEJS_ORG_MIRROR=${home.mirrorNode()} adrift deploy`;
       await copyToLaptop(release, home);
+    });
+
+    test("the previous release writes their cards, and serves the clients on Node 20", async () => {
       await home.type(`${previousAdrift} init --bench three-pis`);
       for (const name of boards) {
         await home.type(`${previousAdrift} flash ${name} --image raspios-lite.img.xz --out ${name}.img`);
@@ -184,9 +187,6 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
       const isActive = (name: string) => home.guest(name).sh("systemctl is-active adrift");
       for (const name of boards) await vi.waitFor(() => isActive(name), { ...slowly, timeout: 600_000 });
       writers = await Writers.start(home, "/home/ada/pis");
-    });
-
-    test("the clients are served by the previous release on Node 20", async () => {
       await writers.expectProgress();
       expect(await runningOn(home, boards)).toEqual([before, before, before]);
     });
