@@ -68,10 +68,12 @@ describe.skipIf(lacks(...homeParts, "git") || lacksHistory())("racks of the prev
     });
 
     test("the previous release adopts them, and serves the clients on Node 20", async () => {
-      await home.guest("two").sh("apt-get update && apt-get install -y nodejs && apt-get purge -y libatomic1");
+      await home.guest("two").sh("apt-get update && apt-get install -y nodejs");
       const adopt = `NODEJS_ORG_MIRROR=${mirror} ${previousAdrift} adopt`;
       await home.type(`${adopt} pi@one.local pi@three.local --node ${node20Archive}`);
       await home.type(`${adopt} pi@two.local`);
+      // In Debian 13, NetworkManager depends on it, so apt would remove that too.
+      await home.guest("two").sh("dpkg --purge --force-depends libatomic1");
       writers = await Writers.start(home, "/home/ada/pis");
       await writers.expectProgress();
       expect(await runningOn(home, boards)).toEqual([before, before, before]);
