@@ -38,6 +38,8 @@ export type Rack = {
 export type Rollout = {
   readonly rack: Rack;
   readonly program: Program;
+  /** From before the boards were examined, which on a busy board can cause an election. */
+  readonly statuses: BoardStatuses;
   readonly needs: readonly BoardNeeds[];
   /** The boards with a release before the previous one, and their versions. */
   readonly outdated: ReadonlyMap<string, string>;
@@ -117,7 +119,7 @@ export async function planRollout(
     );
   }
   const mayPause = leader !== null && leader.voters.length <= 2;
-  const plan = { rack, program, outdated, held, absent, mayPause, switchTo };
+  const plan = { rack, program, statuses, outdated, held, absent, mayPause, switchTo };
   return { ...plan, needs: await findNeeds(programsOf(isTogether(plan) ? rack : beforeSwitch(plan)), survey, program) };
 }
 
@@ -159,7 +161,7 @@ export async function rollOutTogether(
 
 /** The steps of a dry run, in their order. @param cluster `null` for an update of all boards together */
 export async function previewRollout(
-  { rack, needs, mayPause }: Rollout,
+  { rack, statuses, needs, mayPause }: Rollout,
   cluster: ClusterObserver | null,
 ): Promise<readonly RolloutStep[]> {
   const steps = needs.map((each) => ({
@@ -170,7 +172,7 @@ export async function previewRollout(
     pause: null,
   }));
   if (cluster === null) return steps;
-  const [statuses, topics] = await Promise.all([cluster.statuses(), askMetadata(cluster)]);
+  const topics = await askMetadata(cluster);
   const order = inOrder(rack.boards, statuses);
   return steps
     .toSorted((one, other) => order.indexOf(one.board) - order.indexOf(other.board))
