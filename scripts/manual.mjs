@@ -41,10 +41,6 @@ function renderDocument(path, paths) {
       const level = Math.max(2, depth);
       return `<h${level} data-section="${name}">${html}</h${level}>`;
     },
-    html({ text }) {
-      // An anchor keeps the former name of a section.
-      return text.replaceAll(/<a id="([^"]+)">/g, '<a data-section="$1">');
-    },
     link({ href, tokens }) {
       if (href.includes(":")) return false;
       const text = this.parser.parseInline(tokens);

@@ -18,10 +18,10 @@ function exists(top: string, path: string): boolean {
   return !path.startsWith("..") && existsSync(join(top, path));
 }
 
-/** Whether a document has a heading with this name in links, as GitHub forms it, or such an anchor. Other files have any. */
+/** Whether a document has a heading with this name in links, as GitHub forms it. Other files have any. */
 function hasSection(document: string | undefined, section: string): boolean {
   const text = document?.replaceAll(/^```.*?^```/gms, "");
-  if (section === "" || text === undefined || text.includes(`<a id="${section}"`)) return true;
+  if (section === "" || text === undefined) return true;
   const headings = Array.from(text.matchAll(/^#+ (.*)$/gm), ([, heading = ""]) => heading.toLowerCase());
   return headings.some((heading) => heading.replaceAll(/[^\p{L}\p{N} _-]/gu, "").replaceAll(" ", "-") === section);
 }

@@ -147,9 +147,6 @@ test.each(["guide/syllabus.md", "glossary.md"])("all steps that %s names are in 
   }
 });
 
-/** Links from outside may name a chapter by the number that it had in an earlier release. */
-const formerAnchors = { Concurrency: "1-concurrency", "Crashes and lost messages": "2-crashes-and-lost-messages" };
-
 test("the guide shows the course; `vitest -u` writes it", async () => {
   const file = "../../../docs/guide/README.md";
   const [introduction] = readFileSync(new URL(file, import.meta.url), "utf8").split("\n## ");
@@ -163,10 +160,8 @@ test("the guide shows the course; `vitest -u` writes it", async () => {
   };
   const chapters = course.map(({ title, question, steps }, at) => {
     const table = `| step | what | time |\n| --- | --- | --- |\n${steps.map(rowOf).join("")}`;
-    const former = formerAnchors[title];
-    const anchor = former ? `<a id="${former}" data-section="${former}"></a>\n` : "";
     const time = `This chapter takes about ${timeOf(mainSteps(steps))}.`;
-    return `\n## ${at + 1}. ${title}\n\n${anchor}**${question}** ${time}\n\n${table}`;
+    return `\n## ${at + 1}. ${title}\n\n**${question}** ${time}\n\n${table}`;
   });
   await expect(introduction + chapters.join("")).toMatchFileSnapshot(file);
 });
