@@ -46,6 +46,8 @@ try {
   log([facts.versions, facts.space, ...findings].join("\n"));
   assert.match(findings.join("\n"), /^ok: card .*\nunchecked: .*supply.*$/);
 
+  // On so slow a machine, the kernel would write the node's unflushed file before the power cut.
+  await run(board, "sync; sysctl vm.dirty_writeback_centisecs=0 vm.dirty_ratio=60 vm.dirty_background_ratio=50");
   // An owner's older Node, which a confined node must not get.
   await run(board, "echo 'echo v20.19.0' | install -D /dev/stdin /usr/local/bin/node");
   log(await run(board, "/opt/adrift/bin/node /boot/firmware/faults.mjs"));
