@@ -162,14 +162,16 @@ async function realPayloads(): Promise<readonly string[]> {
   return samples
     .filter(({ envelope, to }) => envelope.from === "pi-1" && to === me)
     .filter(({ envelope }) => peerText(envelope).length < 700)
-    .map(({ envelope }, at): PeerEnvelope => ({
-      ...envelope,
-      boot: 3,
-      connection: 1,
-      seq: at,
-      atMs: 990 + at / 100,
-      stamp: { member: "pi-1", life: 1, founding: null, started: 0, saved: 0 },
-    }))
+    .map(
+      ({ envelope }, at): PeerEnvelope => ({
+        ...envelope,
+        boot: 3,
+        connection: 1,
+        seq: at,
+        atMs: 990 + at / 100,
+        stamp: { member: "pi-1", life: 1, founding: null, started: 0, saved: 0 },
+      }),
+    )
     .map(peerText);
 }
 

@@ -45,7 +45,9 @@ test.each([[""], [" --node n0 -- node other.js"]])("a run of 0.6.0 is left to th
   await storeAs(9, "0.6.0");
   const { status, out, err } = await adrift(`replay latest${options}`.split(" "));
   expect([status, out]).toEqual([64, ""]);
-  expect(err).toContain(`with Adrift 0.6.0.\n  npx --no-install adrift replay ${join(folder, "runs/latest")}${options}\n`);
+  expect(err).toContain(
+    `with Adrift 0.6.0.\n  npx --no-install adrift replay ${join(folder, "runs/latest")}${options}\n`,
+  );
 });
 
 const server = `#!/usr/bin/env node

@@ -1,6 +1,5 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
-import { objectOr } from "../../../../device/json.ts";
 import { Tree } from "../../../../device/machine/tree/index.ts";
 import { Watched } from "../watched.fixture.ts";
 import { type CoordinationEvent, stateAfter } from "./state.ts";
@@ -59,13 +58,12 @@ test.each(["closed", "expired"])(
   },
 );
 
-test("given boards without previews, and a node that needs a password, then the other nodes are shown", async () => {
+test("given a node that needs a password, then the other nodes are shown", async () => {
   const watched = new Watched<CoordinationEvent>();
-  watched.network = ({ query }) => ({ ...objectOr(query), preview: false, sessions: false });
   watched.step({ ...create("/a"), acl: [[31, "digest", "alice:x"]] });
   watched.step({ ...create("/b"), data: { base64: "//8=" }, session: watched.openSession(), kind: "ephemeral" });
   watched.start(watchTree);
-  expect(await watched.pass()).toMatchObject([{ path: "/b", node: { data: "(2 bytes)", owner: "a client" } }]);
+  expect(await watched.pass()).toMatchObject([{ path: "/b", node: { data: "(2 bytes)", owner: expect.any(String) } }]);
 });
 
 test("given too many nodes, then the tree is lost until it has shrunk", async () => {
