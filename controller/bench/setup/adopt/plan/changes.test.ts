@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, test } from "vitest";
 import { parseBench } from "../../../../../hardware/bench.ts";
 import { blankMachine, type Pi } from "./model-boards.fixture.ts";
+import { planAdoption } from "./plan.ts";
 import { RackModel } from "./rack-model.fixture.ts";
 import type { Plan } from "./steps.ts";
 
@@ -44,6 +45,13 @@ describe("one more Pi", () => {
       "three is configured checked",
       "one is configured checked",
     ]);
+  });
+
+  test("is refused while the cluster runs a release before the previous one", () => {
+    const observed = rack.observe([rack.plugIn("four")]);
+    for (const status of observed.cluster.statuses.values()) Object.assign(status, { version: "0.6.0" });
+    const bootstrap = { hasBegun: true, founders: ["one", "two", "three"], missing: [] };
+    expect(() => planAdoption(observed, bootstrap, {})).toThrow(/runs version 0\.6\.0.*adrift deploy/);
   });
 
   test("gets a name of its own if its host name is a board's", () => {

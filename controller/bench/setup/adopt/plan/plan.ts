@@ -8,9 +8,12 @@
  * whose cluster is another one, or unknown. All that the user gives up is in `losses`.
  */
 
+import { printable } from "../../../../../device/printable.ts";
 import { type ClusterState, canGo } from "../../../../../device/removal/index.ts";
+import { isTooOld } from "../../../../../device/transport/releases.ts";
 import { rackCommand } from "../../../../base/advice.ts";
 import { listed } from "../../../../base/words.ts";
+import { leaderOf } from "../../../cluster/agreement.ts";
 import { otherKeysAdvice } from "../../../cluster/other-keys.ts";
 import { clusterStateOf } from "../../../cluster/redundancy.ts";
 import { replicationIn } from "../../../cluster/replication.ts";
@@ -51,7 +54,7 @@ export function planAdoption<M extends Machine>(
   permissions: Permissions,
 ): Plan<M> {
   const { found, replace, newKeys } = permissions;
-  refuse(given.machines.flatMap(dataObstacles));
+  refuse([...given.machines.flatMap(dataObstacles), ...outdatedCluster(given)]);
   const { observed, asides } = settleMisfits(given, {
     takesOver: newKeys === true,
     maySetAside: permissions.setAside === true,
@@ -126,6 +129,15 @@ function roleOf({ data, owner }: Machine, board: string, observed: Observed, { m
   if (!membersOf(observed).all.includes(board)) return "joins";
   const member = memberIdOf(observed.cluster, board);
   return owner === null || (member !== null && member !== owner.member) ? "replaces" : "continues";
+}
+
+/** A machine that gets this release could not follow the leader of a much older one. */
+function outdatedCluster({ cluster }: Observed): readonly string[] {
+  const leader = leaderOf(cluster.statuses);
+  if (leader === null || !isTooOld(leader)) return [];
+  return [
+    `The cluster runs version ${printable(leader.version)}, which is too old to mix with this one. Run "${rackCommand("deploy")}" first.`,
+  ];
 }
 
 function unfitMachines({ bench, adoptions }: Draft): readonly string[] {
