@@ -10,7 +10,7 @@ export type Pieces = AsyncIterable<Uint8Array> | Iterable<Uint8Array>;
 export const eventLengthMax = 16 << 20;
 
 /**
- * Decodes UTF-8 or UTF-16. Drops a byte order mark, and ends all lines with a line feed alone.
+ * Decodes UTF-8, or UTF-16 that a byte order mark declares. Drops that mark, and ends all lines with a line feed alone.
  *
  * @param place What is counted in messages: `history.jsonl, line`.
  * @throws HistoryError at the first line that is not in the encoding of the file's beginning.
@@ -20,6 +20,9 @@ export async function* textsOf(pieces: Pieces, place: string): AsyncGenerator<st
   let line = 1;
   let endedWithReturn = false;
   for await (const piece of withWholeBeginning(pieces)) {
+    if (decoder === null && piece.subarray(0, 2).includes(0)) {
+      throw new HistoryError(place, 1, "it is binary, or UTF-16 without a byte order mark; write the file in UTF-8.");
+    }
     decoder ??= new TextDecoder(declaredEncoding(piece), { fatal: true });
     const raw = decoded(decoder, piece, place, line);
     if (raw === "") continue;

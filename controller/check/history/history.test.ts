@@ -160,6 +160,11 @@ describe("errors name the line, the value found and the values allowed", () => {
     await expect(readHistory([bytes], "history.jsonl")).rejects.toThrow(/^history.jsonl, line 4: it is not UTF-8/);
   });
 
+  it("given UTF-16 without a byte order mark, when read, then the error names that", async () => {
+    const bytes = Buffer.from(invoke, "utf16le");
+    await expect(readHistory([bytes], "history.jsonl")).rejects.toThrow("UTF-16 without a byte order mark");
+  });
+
   it("given an endless line, when read, then it is refused before it fills the memory", async () => {
     const piece = new Uint8Array(1 << 20).fill(0x20);
     let pieces = 0;
