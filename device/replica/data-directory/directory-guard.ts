@@ -107,6 +107,7 @@ export class DirectoryGuard {
     if (this.replacedBy !== null)
       return `another cluster has replaced this board's, which stays stopped unless you run "adrift recover --from ${this.#settings.board}"`;
     if (this.successors.awaitsAnswer) return "this board's restored cluster has just met the one that it would replace";
+    if (this.successors.isPausing) return "this board has just met a restored cluster that may have replaced its own";
     if (this.removal.isRemoved) return "an operator has removed this board from the members";
     const { memberRules, boards } = this.#settings;
     // Without a quorum, this disk of a restored cluster has replaced nothing.
@@ -157,6 +158,7 @@ export class DirectoryGuard {
 
   /** The exclusion, once after each change. The caller saves it, and it takes effect when it is durable. */
   takeUnsavedExclusion(): Exclusion | null {
+    this.successors.endPauseIfDue();
     const removal = this.removal.report;
     const { successor } = this.successors;
     if (removal === this.#exclusion.removal && successor === this.#exclusion.successor) return null;
@@ -168,7 +170,7 @@ export class DirectoryGuard {
   admits(message: PeerMessage, stamp: Stamp): boolean {
     const fit = this.check(boardOf(message.from), stamp);
     if (fit !== "fits") return fit === "outdated" && isProbe(message);
-    if (this.replacedBy !== null || this.#wouldJoinReplaced(stamp)) return false;
+    if (this.replacedBy !== null || this.successors.isPausing || this.#wouldJoinReplaced(stamp)) return false;
     if (stamp.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty directories must not bootstrap a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#withData.size === 0 || settledIdOf(this.identity.founding) !== null;

@@ -135,12 +135,26 @@ test.each([
   const board = startMemberOf(old);
   replacedAfter(board, ...peers.map((peer) => stampOf(peer, old)));
   if (peers.includes("pi-2")) follow(board, "pi-2", old);
-  expect([replacedAfter(board, claiming("pi-3", "alone")), board.replica.guard.stamp.stray]).toEqual([by, stray]);
+  replacedAfter(board, claiming("pi-3", "alone"));
+  board.runFor(2_000_000);
+  expect([replacedAfter(board), board.replica.guard.stamp.stray]).toEqual([by, stray]);
 });
 
 test("given a member that has seen its quorum but no leader yet, then it yields like those that start with it", () => {
   const board = startMemberOf(old);
-  expect(replacedAfter(board, stampOf("pi-2", old), claiming("pi-9", "alone"))).toBe("pi-9");
+  replacedAfter(board, stampOf("pi-2", old), claiming("pi-9", "alone"));
+  follow(board, "pi-2", old, 2);
+  expect([board.replica.status.leader, board.replica.whyNotServing]).toEqual([null, expect.any(String)]);
+  board.runFor(2_000_000);
+  expect(replacedAfter(board)).toBe("pi-9");
+});
+
+test("given a member that starts beside a stray disk, when its running cluster calls that a stray one, then it follows", () => {
+  const board = startMemberOf(old);
+  replacedAfter(board, claiming("pi-9", "alone"), { ...stampOf("pi-2", old), stray: "b" }, claiming("pi-9", "alone"));
+  board.runFor(2_000_000);
+  follow(board, "pi-2", old, 2);
+  expect([board.replica.status.leader, board.replica.whyNotServing]).toEqual(["pi-2", null]);
 });
 
 test("given a member that has yielded to a stray disk, then it does not stop those that know better", () => {

@@ -4,6 +4,7 @@
  *
  * One disk of a cluster with a single voter is a quorum by itself. Until it has had a client, its claim is only `alone`. A cluster
  * that runs, and has run with its own board of that name, answers that the disk is a stray one. That disk then stops instead.
+ * A member that cannot tell, as just after its start, pauses until the others have had time to give that answer.
  *
  * For example, an operator restores a backup onto pi-1 and pi-2. They see each other and claim a quorum. pi-3 starts with its old
  * data, stores their identity, and stops serving. It repeats that in its stamps, so the old pi-4 stops even without seeing them.
@@ -27,6 +28,9 @@ const runningUs = 5_000_000;
 /** The time that a board needs to connect, and that another one needs to answer its claim. */
 const answerUs = 2_000_000;
 
+/** The time that a member needs to receive the other members' answer. Less than `answerUs`, so that the single disk gets its own. */
+const hesitationUs = 1_000_000;
+
 /** One board's view of its own cluster and the restored ones, during one boot. */
 export class Successors {
   /** The successor that belongs into the boot record. It may not be durable yet. Never changes once it is set. */
@@ -40,6 +44,8 @@ export class Successors {
   readonly #claims = new Map<BoardId, { readonly founding: ClusterIdentity; readonly untilUs: number }>();
   /** The id of the latest cluster that this board has taken for a stray disk during this boot. */
   #stray: string | undefined;
+  /** A single disk to which this board yields at `byUs`. Reset then, or earlier if it turns out to be a stray one. */
+  #pending: { readonly successor: Successor; readonly byUs: number } | null = null;
   /** Whether this board has had a client as the leader during this boot. */
   #hasServed = false;
   /** Whether this board has known a leader during this boot. */
@@ -67,6 +73,18 @@ export class Successors {
     return this.#answerByUs !== null && this.#nowUs < this.#answerByUs;
   }
 
+  /** Whether this board is about to yield. It must not help to elect a leader, which would call the same disk a stray one. */
+  get isPausing(): boolean {
+    return this.#pending !== null;
+  }
+
+  /** Yields if the other members have not objected in time. */
+  endPauseIfDue(): void {
+    if (this.#pending === null || this.#nowUs < this.#pending.byUs) return;
+    this.successor ??= this.#pending.successor;
+    this.#pending = null;
+  }
+
   /** The fields for the stamp of this board, whose cluster is `own`. */
   stampFields(own: ClusterIdentity | null): Pick<Stamp, "claim" | "stray" | "successor"> {
     const stored = this.#storage.exclusion.successor;
@@ -82,7 +100,8 @@ export class Successors {
   }
 
   /** Call with each current stamp of this cluster. */
-  notePeer(board: BoardId, { member }: Stamp): void {
+  notePeer(board: BoardId, { member, stray }: Stamp): void {
+    if (stray !== undefined && stray === this.#pending?.successor.founding.id) this.#takeForStray(stray);
     this.#peers.set(board, { member, untilUs: this.#nowUs + runningUs });
     this.#hasHadLeader ||= this.#raft.leader !== null;
   }
@@ -106,8 +125,8 @@ export class Successors {
     const { memberRules } = this.#settings;
     if (memberRules.replaces(founding, own)) {
       const isHealthy = this.#stray === founding.id || this.#runsDespite(board);
-      if (memberRules.yieldsTo(claim, isHealthy)) this.successor = { board, founding };
-      else if (claim === "alone") this.#stray = founding.id;
+      if (memberRules.yieldsTo(claim, isHealthy)) this.#yieldTo({ board, founding }, claim);
+      else if (claim === "alone") this.#takeForStray(founding.id);
     } else if (own !== null && this.claimOf(own) === "alone" && memberRules.replaces(own, founding)) {
       if (stamp.stray === own.id) this.successor = { board, founding };
       else if (stamp.successor !== undefined) this.#answerByUs = 0;
@@ -134,6 +153,17 @@ export class Successors {
   claimOf(own: ClusterIdentity | null): Stamp["claim"] {
     if (own?.lineage === undefined || this.successor !== undefined || !this.#hasQuorum) return undefined;
     return this.#isAlone ? "alone" : "quorum";
+  }
+
+  #yieldTo(successor: Successor, claim: Stamp["claim"]): void {
+    const hasPeers = this.#raft.configuration.voters.some((voter) => voter !== this.#raft.id);
+    if (claim === "alone" && hasPeers) this.#pending ??= { successor, byUs: this.#nowUs + hesitationUs };
+    else this.successor = successor;
+  }
+
+  #takeForStray(id: string): void {
+    this.#stray = id;
+    if (this.#pending?.successor.founding.id === id) this.#pending = null;
   }
 
   /**
