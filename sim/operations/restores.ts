@@ -85,7 +85,7 @@ export function restoreTwice(operator: RackOperator, saved: Saved): void {
   rack.cut(side, Infinity);
   operator.start(directories);
   rack.heal();
-  rack.runFor(statusesUs);
+  letClustersMeet(operator);
 
   const serving = operator.findServing();
   const [winner] = serving;
@@ -106,7 +106,7 @@ function meetSuccessor(operator: RackOperator, directories: readonly RackDirecto
   const { rack, ledger } = operator;
   rack.runFor(second / 10);
   operator.start(directories.filter((directory) => !rack.directories.includes(directory)));
-  rack.runFor(statusesUs);
+  letClustersMeet(operator);
   const serving = operator.findServing();
   for (const directory of rack.directories) {
     if (!directories.includes(directory)) {
@@ -119,6 +119,16 @@ function meetSuccessor(operator: RackOperator, directories: readonly RackDirecto
     if (directory.era === null) ledger.report("a replaced cluster keeps its data", directory, "it has started over");
     rack.takeOut(directory.board.name);
   }
+}
+
+/** Waits for each board's status, and for the boards that pause before they yield to a single disk. */
+function letClustersMeet(operator: RackOperator): void {
+  const { rack } = operator;
+  const isPausing = (): boolean => rack.directories.some(({ board }) => board.replica?.guard?.successors.isPausing);
+  rack.runFor(statusesUs);
+  if (!isPausing()) return;
+  operator.until(() => !isPausing());
+  rack.runFor(second / 10);
 }
 
 /** Chooses the identity and the first index of a cluster on these boards. */
