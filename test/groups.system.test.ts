@@ -81,7 +81,7 @@ describe.skipIf(lacks("bash", "git", "dpkg-query"))("the scripts in .ci", () => 
       parts: "static quick slow demo gate-simulating gate-virtual-time gate-computing gate-waiting gate-alone:",
     },
   ])("given --since, when the selection is `$selection`, then it runs $parts", ({ selection, parts }) => {
-    const standIns = `install_dependencies() { :; }; npx() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;
+    const standIns = `install_dependencies() { :; }; node() { ${selection}; }; run_parts() { echo "$*:\${selected[slow]:-}"; }`;
     expect(withParts(`${standIns}; run_since HEAD`).stdout.trim().split("\n").at(-1)).toBe(parts);
   });
 

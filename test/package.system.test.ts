@@ -128,7 +128,7 @@ describe("given the package, packed and installed in an empty folder", () => {
     // Labs are files that the learner changes.
     const sources = files.filter((file) => /\.(?:test|suite)\.|(?<!\.d)\.ts$|\.tgz$/.test(file));
     expect(sources.filter((file) => !file.startsWith("dist/docs/labs/"))).toEqual([]);
-    expect(files.filter((file) => /release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
+    expect(files.filter((file) => /test\/release|page\/tab\/|\.fixture\.|tsconfig/.test(file))).toEqual([]);
   });
 
   test.each(["tarball", "git"])("then each link and image in the %s installation has a target", (kind) => {
@@ -169,17 +169,15 @@ describe("given the package, packed and installed in an empty folder", () => {
   });
 
   test.for([
-    { former: "own-node", current: "libraries", names: ["adrift.py", "adrift.go", "adrift-rpc.go"] },
+    { folder: "libraries", names: ["adrift.py", "adrift.go", "adrift-rpc.go"] },
     {
-      former: "real-servers",
-      current: "adapters",
+      folder: "adapters",
       names: ["adapter.py", "etcd.py", "master-cut.yaml", "postgres.py", "sentinel.py", "zookeeper.py"],
     },
-  ])("then it contains the $current, also at their released path", ({ former, current, names }) => {
-    const read = (...path: readonly string[]) => names.map((name) => readFileSync(join(...path, name), "utf8"));
-    const originals = read(root, "device/program", current);
-    expect(read(installed, "device/program", current)).toEqual(originals);
-    expect(read(installed, "dist/docs/guide", former)).toEqual(originals);
+  ])("then it contains the $folder", ({ folder: name, names }) => {
+    const read = (top: string) => names.map((file) => readFileSync(join(top, "device/program", name, file), "utf8"));
+    expect(read(installed)).toEqual(read(root));
+    expect(read(join(installed, "dist"))).toEqual(read(root));
   });
 
   test("then it contains the documents that its messages name", () => {

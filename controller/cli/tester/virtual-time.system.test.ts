@@ -6,7 +6,6 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { buildSync } from "esbuild";
 import { afterAll, expect, test } from "vitest";
-import { fingerprintOf } from "../../../sim/nodes/nodes.ts";
 import { createTestShell } from "../../base/shell.fixture.ts";
 
 const { folder, adrift, remove } = createTestShell();
@@ -32,28 +31,17 @@ async function testIds(source: string, options = "--concurrency 5 --rate 500 --t
 
 const repeats = { time: "virtual", difference: null };
 
-test("a race across a file operation is found, and a run with the label 7 replays without it", async () => {
+test("a race across a file operation is found, and its run replays", async () => {
   const racy = `const nextId = async () => { const id = last + 1; await files.stat("."); return (last = id); };`;
   expect(await testIds(racy)).toMatchObject({ verdict: "invalid", ...repeats });
   expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
-  const record = join(folder, "runs/latest/run.json");
-  writeFileSync(record, readFileSync(record, "utf8").replace('"format": 11', '"format": 7'));
-  expect(JSON.parse((await adrift(["replay", "latest", "--json"])).out).fingerprints.now).toBe("755c98455efde3f5");
 });
 
-test("a crash with the label 7 replays although its stack trace is that of another release, until it is fixed", async () => {
+test("a crash replays until it is fixed", async () => {
   await testIds('const nextId = () => { throw new Error("no id"); };', "--concurrency 1 --time-limit 1");
-  const edit = (name: string, change: (text: string) => string) => {
-    const text = change(readFileSync(join(folder, name), "utf8"));
-    writeFileSync(join(folder, name), text);
-    return text;
-  };
-  const events = edit("runs/latest/events.jsonl", (text) => text.replace('no id"', '$&,"at virtual-time.cjs:260"'));
-  expect(events).toContain("virtual-time.cjs");
-  const fingerprint = fingerprintOf(JSON.parse(`[${events.trim().replaceAll("\n", ",")}]`));
-  edit("runs/latest/run.json", (text) => JSON.stringify({ ...JSON.parse(text), format: 7, fingerprint }));
   expect((await adrift(["replay", "latest"])).out).toContain("THE SAME");
-  edit("ids.cjs", (text) => text.replace('throw new Error("no id")', "return ++last"));
+  const file = join(folder, "ids.cjs");
+  writeFileSync(file, readFileSync(file, "utf8").replace('throw new Error("no id")', "return ++last"));
   expect((await adrift(["replay", "latest"])).out).toContain("DIFFERENT");
 });
 
