@@ -122,8 +122,12 @@ export class Replica {
     return this.#running === null ? null : this.#machines;
   }
 
-  /** This board's stamp, and the boards of other clusters; `null` until the disk is open. */
-  get guard(): { readonly stamp: Stamp; readonly strangers: ReadonlySet<BoardId> } | null {
+  /** This board's stamp, the boards of other clusters, and whether it pauses before one; `null` until the disk is open. */
+  get guard(): {
+    readonly stamp: Stamp;
+    readonly strangers: ReadonlySet<BoardId>;
+    readonly isPausing?: boolean;
+  } | null {
     return this.#running?.guard ?? this.#damaged;
   }
 

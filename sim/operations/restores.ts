@@ -124,7 +124,7 @@ function meetSuccessor(operator: RackOperator, directories: readonly RackDirecto
 /** Waits for each board's status, and for the boards that pause before they yield to a single disk. */
 function letClustersMeet(operator: RackOperator): void {
   const { rack } = operator;
-  const isPausing = (): boolean => rack.directories.some(({ board }) => board.replica?.guard?.successors.isPausing);
+  const isPausing = (): boolean => rack.directories.some(({ board }) => board.replica?.guard?.isPausing);
   rack.runFor(statusesUs);
   if (!isPausing()) return;
   operator.until(() => !isPausing());

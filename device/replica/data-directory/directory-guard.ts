@@ -85,6 +85,11 @@ export class DirectoryGuard {
     return exclusionInEffect(this.#storage.exclusion.successor, this.successors.successor)?.board ?? null;
   }
 
+  /** See `Successors.isPausing`. */
+  get isPausing(): boolean {
+    return this.successors.isPausing;
+  }
+
   /** Whether the data directory belongs to a cluster. Any other directory may still join the successor. */
   get #isReplaceable(): boolean {
     const { founding } = this.identity;
@@ -107,7 +112,7 @@ export class DirectoryGuard {
     if (this.replacedBy !== null)
       return `another cluster has replaced this board's, which stays stopped unless you run "adrift recover --from ${this.#settings.board}"`;
     if (this.successors.awaitsAnswer) return "this board's restored cluster has just met the one that it would replace";
-    if (this.successors.isPausing) return "this board has just met a restored cluster that may have replaced its own";
+    if (this.isPausing) return "this board has just met a restored cluster that may have replaced its own";
     if (this.removal.isRemoved) return "an operator has removed this board from the members";
     const { memberRules, boards } = this.#settings;
     // Without a quorum, this disk of a restored cluster has replaced nothing.
@@ -170,7 +175,7 @@ export class DirectoryGuard {
   admits(message: PeerMessage, stamp: Stamp): boolean {
     const fit = this.check(boardOf(message.from), stamp);
     if (fit !== "fits") return fit === "outdated" && isProbe(message);
-    if (this.replacedBy !== null || this.successors.isPausing || this.#wouldJoinReplaced(stamp)) return false;
+    if (this.replacedBy !== null || this.isPausing || this.#wouldJoinReplaced(stamp)) return false;
     if (stamp.isBlank !== true || (message.type !== "voteReply" && message.type !== "preVoteReply")) return true;
     // Empty directories must not bootstrap a second cluster beside one that has data.
     if (this.#raft.lastIndex === 0) return this.#withData.size === 0 || settledIdOf(this.identity.founding) !== null;
