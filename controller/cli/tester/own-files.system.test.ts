@@ -188,7 +188,8 @@ test("a common log and temporary files of the same name do not prevent a verdict
     const log = fs.openSync(${logs} + "/all.log", "a+");
     setInterval(() => fs.writeSync(log, fs.statSync(${logs} + "/all.log").isFile() + "\\n"), 100);`;
   const store = logging + inFile('require("node:os").tmpdir() + "/db.json"');
-  expect((await testStore(store, "--node-count 2")).verdict).toBe("invalid");
+  const result = await testStore(store, "--node-count 2");
+  expect(result.verdict, JSON.stringify(result)).toBe("invalid");
 });
 
 test.runIf(process.platform === "linux")(
