@@ -184,7 +184,7 @@ test("a change that can go to no copy ends the test with the file's name, at the
 test("a common log and temporary files of the same name do not prevent a verdict", async () => {
   const { elsewhere, testStore } = createProject();
   const logs = JSON.stringify(join(elsewhere, "logs"));
-  const logging = `if (!fs.existsSync(${logs})) fs.mkdirSync(${logs});
+  const logging = `if (!fs.existsSync(${logs})) fs.mkdirSync(${logs}, { recursive: true });
     const log = fs.openSync(${logs} + "/all.log", "a+");
     setInterval(() => fs.writeSync(log, fs.statSync(${logs} + "/all.log").isFile() + "\\n"), 100);`;
   const store = logging + inFile('require("node:os").tmpdir() + "/db.json"');
