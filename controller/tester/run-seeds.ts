@@ -3,8 +3,10 @@
 import { runAllStages } from "./all-stages.ts";
 import { drawnKinds } from "./plan/faults/nemesis.ts";
 import type { StageName } from "./plan/stage-names.ts";
+import { voiding } from "./programs/doubt.ts";
 import { commandInStage } from "./programs/mit/build.ts";
 import { runBeforeEach } from "./programs/outside/before-each.ts";
+import { measureRun } from "./report/costs.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import { measureBaseline } from "./run/baseline-run.ts";
 import { type ExecuteRun, executeRun, type NodeProgram, type RunTools } from "./run/execute.ts";
@@ -15,7 +17,6 @@ import type { RunSize } from "./shrink/variant.ts";
 import type { ShrinkParts } from "./shrink/variant-runs.ts";
 import { runStage } from "./stages/stage-runs.ts";
 import type { TestPlan, TestWatcher } from "./test-plan.ts";
-import { measureRun } from "./verdict/costs.ts";
 import { reachedFaults } from "./verdict/fault-reach.ts";
 import { kindsTried } from "./verdict/faults.ts";
 import { judgeRun, type RunDemands } from "./verdict/judge.ts";
@@ -42,16 +43,16 @@ export function runHere(
     const staged =
       program.kind === "command" ? { ...program, command: commandInStage(program.command, name) } : program;
     const { run, runs, again } = await runStage({ ...stage, name }, staged, tools, watcher);
-    const { result, judged, stageCase } = run;
+    const { result, judged, story, stageCase } = run;
     const costs = measureRun(result, demands.workload);
-    return { result, judged, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
+    return { result, judged, story, costs, seed: stageCase.seed, runs, realTime, ...comparison(result, again) };
   };
   if (stage.isFirstOfAll !== true || program.kind !== "command") return runNamed(stage.name);
   return runAllStages(program.command, runNamed, watcher);
 }
 
 /** Shows only in the journal of a run on boards. */
-const killed = { interrupted: true, benchFailure: "The test was killed before its verdict, or is still running." };
+const killed = { interrupted: true, doubts: [voiding("The test was killed before its verdict, or is still running.")] };
 
 /** What runs each seed with `execute`, after a reset. */
 export function seedPartsOf(plan: TestPlan, execute: ExecuteRun, watcher: TestWatcher, tools: RunTools) {

@@ -14,6 +14,7 @@ import { clientNodesOf } from "./plan/settings.ts";
 import { isNodeItself, type ProgramCommand } from "./programs/command.ts";
 import { NeedsGuard, NodeFailure, OutsideWorld } from "./programs/failures.ts";
 import { hasNamespaces } from "./programs/guard/namespace.ts";
+import { refusalDoubt } from "./programs/guard/refusals.ts";
 import { type Guarding, RunGuard, strongestGuarding } from "./programs/guard/run-guard.ts";
 import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
@@ -114,9 +115,11 @@ async function runInVirtualTime(
   const probe = isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns;
   const found = await probe(command, plan.settings, { ...tools, guards }).catch((error: unknown) => error);
   const { refused, stop } = guards.close();
-  if (stop !== undefined) return withoutRecords(plan.demands, plan.firstSeed, stop);
-  if (found instanceof NodeFailure)
-    return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused });
+  if (stop !== undefined) return withoutRecords(plan.demands, plan.firstSeed, { doubts: [stop] });
+  if (found instanceof NodeFailure) {
+    const doubts = [refusalDoubt(refused, plan.settings.backing, false) ?? []].flat();
+    return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused, doubts });
+  }
   if (typeof found !== "boolean") throw found;
   if (!found) return null;
   // A stage starts thousands of processes, and gives them no network.

@@ -80,10 +80,10 @@ test.each([
   for (const each of ["file", "large"]) writeFileSync(join(top, "data", each), "old");
   truncateSync(join(top, "data/large"), 513 << 20);
   const before = hashesIn(top);
-  const { printed, sharing } = runInRealTime(
-    nodeIn(app, "--eval", `try { ${code} } finally { console.error("- on") }`),
+  const { printed, doubts } = runInRealTime(nodeIn(app, "--eval", `try { ${code} } finally { console.error("- on") }`));
+  expect(doubts[0].reason).toMatch(
+    new RegExp(`^n0 was stopped before it could change ${top}\\S*/${name}\\. .* ADRIFT_DATA`),
   );
-  expect(sharing).toMatch(new RegExp(`^n0 was stopped before it could change ${top}\\S*/${name}\\. .* ADRIFT_DATA`));
   expect([resultsIn(printed), hashesIn(top)]).toEqual([[], before]);
 });
 
@@ -112,5 +112,5 @@ test.each([
   ["a log", 'fs.mkdirSync("../data/logs"); fs.appendFileSync("../data/logs/new", "")', undefined],
 ])("a failure is doubted, or not, if a child in another language cannot see %s", (_what, code, doubt) => {
   const command = nodeIn(createProject().app, "--eval", `${code}; child_process.execFileSync("true")`);
-  expect(runInRealTime(command).fileDoubt).toEqual(doubt);
+  expect(runInRealTime(command).doubts[0]?.reason).toEqual(doubt);
 });

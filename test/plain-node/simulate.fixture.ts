@@ -18,7 +18,7 @@ export async function simulateServer(folder: string, file: string, seed: number)
   const lines: string[] = [];
   const cleanup = new CleanupProcess();
   try {
-    const { failure, benchFailure } = await executeRun(
+    const { failure, doubts } = await executeRun(
       settings,
       { kind: "command", command, keepsTurns: true },
       {
@@ -28,7 +28,7 @@ export async function simulateServer(folder: string, file: string, seed: number)
         onErrorLine: (_node, line) => lines.push(line),
       },
     );
-    expect({ failure, benchFailure }).toEqual({ failure: null });
+    expect({ failure, doubts }).toEqual({ failure: null });
   } finally {
     await cleanup.release();
   }

@@ -10,7 +10,7 @@ import type { Message } from "../../../device/raft/types.ts";
 import type { Flight, NodeEvent, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { shortened } from "../../base/words.ts";
 import { valueText } from "../../check/raft/commands.ts";
-import { ReportedLog } from "../../tester/verdict/reported-log.ts";
+import { ReportedLog } from "../../tester/report/story/reported-log.ts";
 import { savedMismatch } from "../diagnosis/saved-mismatch.ts";
 import { excerptOf, lined, Recording, sidesWithout } from "../trace/recording.ts";
 import type { TracedMachine, TracedMessage } from "../trace/trace.ts";

@@ -13,7 +13,7 @@ import {
   type Witness,
 } from "../../../sim/nodes/nodes.ts";
 import { listed, shortened } from "../../base/words.ts";
-import { stepOf as sentenceOfReport } from "../../tester/verdict/raft-story.ts";
+import { stepOf as sentenceOfReport } from "../../tester/report/story/raft-story.ts";
 import { fieldsOf, type Summarize } from "./fields.ts";
 import { upToViolation, type Violation, withCauses, withRoutine, withWaiting } from "./marks.ts";
 import type { Play } from "./play.ts";

@@ -1,7 +1,7 @@
 /** Decides whether stalls of the machine explain that something did not happen in time. They never explain a wrong answer. */
 
 import { seconds } from "../../base/words.ts";
-import type { Call, Judged } from "../../check/workloads/calls.ts";
+import type { Call } from "../../check/workloads/calls.ts";
 import type { MachineStall } from "../run-result.ts";
 
 type StalledRun = { readonly stalls?: readonly MachineStall[] | undefined; readonly beganAtUs: number | null };
@@ -20,6 +20,7 @@ export class MachineStalls {
   readonly lostUs: number;
   /** The periods that stalls have disturbed, in order and without overlaps. */
   readonly #periods: readonly Period[];
+  readonly #stalls: readonly MachineStall[];
 
   constructor({ stalls = [], beganAtUs }: StalledRun) {
     const periods: Period[] = [];
@@ -29,6 +30,7 @@ export class MachineStalls {
       if (last === undefined || last.toUs < fromUs) periods.push({ fromUs, toUs: toUs + aftermathUs, lostUs });
       else Object.assign(last, { toUs: toUs + aftermathUs, lostUs: last.lostUs + lostUs });
     }
+    this.#stalls = stalls;
     this.#periods = periods.filter(({ lostUs }) => lostUs >= lostUsMin);
     this.lostUs = this.#periods.reduce((sum, { lostUs }) => sum + lostUs, 0);
   }
@@ -41,6 +43,11 @@ export class MachineStalls {
   /** Whether a stall may be why this call did not succeed. */
   hinder(call: Call): boolean {
     return call.outcome !== "ok" && this.disturb(call.invokedAtUs, endOfWait(call) + 1);
+  }
+
+  /** Whether the machine stalled, however briefly, while this call was open. */
+  overlap(call: Call): boolean {
+    return this.#stalls.some(({ fromUs, toUs }) => fromUs <= endOfWait(call) && call.invokedAtUs <= toUs);
   }
 
   /** Whether a stall may be why a deadline for this time was missed. */
@@ -58,12 +65,6 @@ export class MachineStalls {
     const takenUs = (period: Period) =>
       overlapUs(period, fromUs, toUs) * Math.min(1, period.lostUs / (period.toUs - period.fromUs));
     return this.#periods.reduce((sum, period) => sum + takenUs(period), 0) > explainingShare * (toUs - fromUs);
-  }
-
-  /** A broken promise as an undecided one. */
-  excuse({ name, reason }: Judged): Judged {
-    const why = "The stalls of this machine may be the cause, so repeat the run when it is idle.";
-    return { name, verdict: "unknown", reason: `${reason} ${why}`, calls: [] };
   }
 
   #disturbedUs(fromUs: number, toUs: number): number {

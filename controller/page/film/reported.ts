@@ -4,7 +4,7 @@ import type { Json } from "../../../device/json.ts";
 import { isEqual } from "../../../device/machine/json-equal.ts";
 import type { ReportedEntry } from "../../../device/node/raft-reports.ts";
 import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
-import { ReportedLog } from "../../tester/verdict/reported-log.ts";
+import { ReportedLog } from "../../tester/report/story/reported-log.ts";
 import { emptyWords, keyValueWords, shortText } from "./entry-words.ts";
 import { LogRecorder } from "./log-recorder.ts";
 import { Texts } from "./texts.ts";

@@ -12,11 +12,11 @@ import type { RaftViolation } from "../../check/raft/violation.ts";
 import type { Judged } from "../../check/workloads/calls.ts";
 import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { isBackingMessage } from "../../experiment/programs/backing-messages.ts";
+import { bodyText } from "../../tester/clients/body-text.ts";
 import type { testDocument } from "../../tester/report/document.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
-import { bodyText, flightRemark } from "../../tester/verdict/body-text.ts";
-import { lossReasons } from "../../tester/verdict/judge.ts";
-import { hasReports, nodeLanesOf, termOf } from "../../tester/verdict/node-lanes.ts";
+import { flightRemark, lossReasons } from "../../tester/report/story/flight-text.ts";
+import { hasReports, nodeLanesOf, termOf } from "../../tester/report/story/node-lanes.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,

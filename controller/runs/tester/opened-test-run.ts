@@ -16,8 +16,8 @@ import type { FilmOperation } from "../../page/film/operation-list.ts";
 import { filmOperations } from "../../page/film/summary.ts";
 import { filmOfTestRun } from "../../page/film/test-run-film.ts";
 import { readFreeExperiment } from "../../page/site.ts";
+import { httpText } from "../../tester/clients/body-text.ts";
 import { meshBench, nodeBench } from "../../tester/plan/node-bench.ts";
-import { httpText } from "../../tester/verdict/body-text.ts";
 import { parseLines, type StoredTestRun } from "../stored-run.ts";
 
 /** @throws {UserError} if the program did not start, so that there is nothing to see. */

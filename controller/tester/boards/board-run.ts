@@ -12,6 +12,7 @@ import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
 import { findUnready } from "../clients/readiness.ts";
 import type { RunSettings } from "../plan/settings.ts";
+import { voiding } from "../programs/doubt.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import { type Guarding, RunGuard, strongestGuarding } from "../programs/guard/run-guard.ts";
 import type { JournalWriter, RunTools } from "../run/execute.ts";
@@ -287,7 +288,7 @@ class BoardRun {
       recovery,
       logLines: this.#records.logLines,
       failure: error instanceof NodeFailure ? error.toProgramFailure() : null,
-      ...(error instanceof UserError && { benchFailure: error.message }),
+      ...(error instanceof UserError && { doubts: [voiding(error.message)] }),
       interrupted,
       lagUs: stalls.reduce((most, { lostUs }) => Math.max(most, lostUs), this.#lagUs),
       stalls,

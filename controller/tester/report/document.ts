@@ -4,11 +4,13 @@ import { suspectStops } from "./disk-story.ts";
 import { evidenceOf } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { caveatsOf, figuresOf, type ReportedRun, withTotals } from "./figures.ts";
+import { storyOf } from "./story/story.ts";
 
 /** The verdict with its reasons and figures. */
 export function testDocument(reported: ReportedRun) {
   const { result, judged, seed, runs, realTime, difference, series } = reported;
   const whole = withTotals(reported);
+  const { advice, messages, steps, delays = [] } = storyOf(reported);
   return {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
@@ -23,12 +25,12 @@ export function testDocument(reported: ReportedRun) {
     })),
     failure: result.failure && { message: result.failure.message, lastErrors: result.failure.lastErrors },
     explanation: testExplanationOf(reported),
-    advice: judged.advice,
-    story: judged.story,
+    advice,
+    story: messages,
     diskStops: suspectStops(reported),
     violation: judged.violation,
-    steps: judged.steps.map(({ atUs, text }) => ({ atUs, text })),
-    delays: judged.delays ?? [],
+    steps: steps.map(({ atUs, text }) => ({ atUs, text })),
+    delays,
     stage: result.stage?.stageCase ?? null,
     stages: reported.stages ?? null,
     seed,

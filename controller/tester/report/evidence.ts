@@ -6,8 +6,9 @@ import { hasBackingLinks } from "../../experiment/programs/backing.ts";
 import type { ModelRecovery } from "../clients/ending.ts";
 import { backingFaultKinds, nodeFaultKinds } from "../plan/faults/kinds.ts";
 import type { FaultEffects, RecordedRun } from "../run/result.ts";
-import { effectTexts, faultEffects, reachedFaults } from "../verdict/fault-reach.ts";
+import { reachedFaults } from "../verdict/fault-reach.ts";
 import { kindsTried } from "../verdict/faults.ts";
+import { effectTexts, faultEffects } from "./fault-effects.ts";
 
 /** How many requests were sent, and how many of them succeeded. */
 type Answers = { readonly sent: number; readonly ok: number };

@@ -7,8 +7,8 @@ import { historyOf } from "../../check/history/operations.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { endUsOf } from "../../check/wrong-answer/words.ts";
 import { wrongAnswerOf } from "../../check/wrong-answer/wrong-answer.ts";
+import { bodyText } from "../clients/body-text.ts";
 import { registerHistory } from "../plan/workloads/registers.ts";
-import { bodyText } from "../verdict/body-text.ts";
 import type { ReportedRun } from "./figures.ts";
 
 type Sentences = Pick<FailureExplanation, "observed" | "impossible">;

@@ -9,20 +9,20 @@ import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { restartingKinds } from "../plan/faults/kinds.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { Draw } from "../plan/swarm.ts";
+import { refusalCaveats } from "../programs/guard/refusals.ts";
 import type { MessageCounts, RecordedRun } from "../run/result.ts";
 import type { Shrunk } from "../shrink/variant.ts";
-import type { RunCosts } from "../verdict/costs.ts";
-import { faultEffects, unreachedKinds } from "../verdict/fault-reach.ts";
+import { unreachedKinds } from "../verdict/fault-reach.ts";
 import { idleSentence, kindsTried, unreachedSentence } from "../verdict/faults.ts";
-import { fixedPortCaveats } from "../verdict/fixed-ports.ts";
-import { refusalCaveats } from "../verdict/guards.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
+import { fixedPortCaveats } from "../verdict/late-doubts.ts";
 import { unreadStreamCaveats } from "../verdict/streams.ts";
+import type { RunCosts } from "./costs.ts";
+import { faultEffects } from "./fault-effects.ts";
+import type { StorySource } from "./story/story.ts";
 
 /** The last of one or several runs: the first that failed, or the one with the last seed. */
-export type ReportedRun = {
-  readonly result: RecordedRun;
-  readonly judged: JudgedRun;
+export type ReportedRun = StorySource & {
   readonly costs: RunCosts;
   readonly seed: number;
   /** The number of runs, not counting the repeat of the first one. */
@@ -137,7 +137,7 @@ export function caveatsOf({
     .concat(unreachedKinds(result).map(unreachedSentence))
     .filter((sentence) => !judged.promises.some(({ reason }) => reason.includes(sentence)));
   const caveats = [...new Set(idle), ...(result.remarks ?? []), ...fixedPortCaveats(result), ...shortfallOf(result)];
-  caveats.unshift(...refusalCaveats(result, judged.promises));
+  caveats.unshift(...refusalCaveats(result.refused ?? [], result.backing, judged.promises));
   const { verdict, lostWrites = 0 } = judged;
   if (verdict === "valid" && lostWrites > 0) {
     const why = result.hasNetwork === true ? "losses are allowed" : "its guarantee allows old reads";

@@ -14,11 +14,9 @@ import {
   reportPage,
   storyLineHtml,
 } from "../../experiment/report/report-html.ts";
+import { bodyText } from "../clients/body-text.ts";
 import { isClient } from "../clients/clients.ts";
 import { sizeText } from "../shrink/variant.ts";
-import { bodyText, flightRemark, repeatsText } from "../verdict/body-text.ts";
-import { lossReasons } from "../verdict/judge.ts";
-import type { ShownFlight } from "../verdict/service-exchanges.ts";
 import type { DiskStop } from "../world/disk/node-directory.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
@@ -27,6 +25,9 @@ import { caveatsOf, figuresOf, milliseconds, type ReportedRun } from "./figures.
 import { logsHtml } from "./logs.ts";
 import { testPlots } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
+import { flightRemark, lossReasons, repeatsText } from "./story/flight-text.ts";
+import type { ShownFlight } from "./story/service-exchanges.ts";
+import { type Story, storyOf } from "./story/story.ts";
 
 type ReportInputs = Readonly<{ name: string; startedAt: string; commandLine: string; workload?: string }>;
 
@@ -50,6 +51,7 @@ export function renderTestReport(
     each.diagram ? markup`<pre class="scrolled">${each.diagram}</pre>` : [],
   );
   const explanation = testExplanationOf(reported);
+  const { advice, messages, steps } = storyOf(reported);
   const { atUs = null, text = "" } =
     judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
   const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
@@ -58,13 +60,13 @@ export function renderTestReport(
   const content = markup`${isPageFirst ? trusted(framePlace) : null}
 ${factsHtml(facts, caveatsOf(reported))}
 ${explanationHtml(explanation)}
-<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${judged.advice === null ? null : markup`<p>${judged.advice}</p>`}</section>
+<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${advice === null ? null : markup`<p>${advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
-${stepsHtml(reported)}
+${stepsHtml(steps)}
 ${lastErrors(reported)}
 ${suspectStops(reported).map(diskHtml)}
 ${isPageFirst ? null : trusted(framePlace)}
-${judged.story.length === 0 ? null : markup`<section class="${isPageFirst ? "still" : ""}"><h2>Messages</h2><div class="scrolled">${diagram(reported)}</div></section>`}
+${messages.length === 0 ? null : markup`<section class="${isPageFirst ? "still" : ""}"><h2>Messages</h2><div class="scrolled">${diagram(reported, messages)}</div></section>`}
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
 ${testPlots(reported)}
 <div class="columns">
@@ -76,7 +78,7 @@ ${testPlots(reported)}
 
 const looks = { valid: "met", invalid: "unmet", unknown: "open" } as const;
 
-function stepsHtml({ judged: { steps } }: ReportedRun): Markup | null {
+function stepsHtml(steps: Story["steps"]): Markup | null {
   const lines = steps.map(({ atUs, text }) => storyLineHtml({ atUs, kind: "board", text }));
   return steps.length === 0 ? null : markup`<section><h2>What happened</h2><ol class="story">${lines}</ol></section>`;
 }
@@ -122,7 +124,7 @@ const timeWidth = 80;
 const textWidth = 480;
 
 /** A column for each participant, time from top to bottom, and an arrow for each message. Lost ones end halfway. */
-function diagram({ result, judged: { story } }: ReportedRun): Markup {
+function diagram({ result }: ReportedRun, story: Story["messages"]): Markup {
   const involved = new Set(story.flatMap(({ by, message }) => [by, message.dest]));
   const names = [...involved].sort(
     (one, other) =>

@@ -6,8 +6,8 @@ import { type Markup, markup } from "../../experiment/report/markup.ts";
 import { axis, rounded, type Scale } from "../../experiment/report/time-axis.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import type { RecordedRun } from "../run/result.ts";
-import type { StableElement } from "../verdict/stable-latency.ts";
 import type { ReportedRun } from "./figures.ts";
+import type { StableElement } from "./stable-latency.ts";
 
 /** Sizes in the drawing's own units, which are pixels on a wide page. */
 const width = 1160;

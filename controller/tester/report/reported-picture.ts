@@ -8,8 +8,8 @@ import type { BoardSpan } from "../../experiment/analysis/chronicle.ts";
 import type { Figure, LogsFigure } from "../../experiment/report/figure.ts";
 import { drawTimeline, type Timeline } from "../../experiment/report/lanes.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { hasReports, type NodeSpan, nodeLanesOf } from "../verdict/node-lanes.ts";
-import { ReportedLog } from "../verdict/reported-log.ts";
+import { hasReports, type NodeSpan, nodeLanesOf } from "./story/node-lanes.ts";
+import { ReportedLog } from "./story/reported-log.ts";
 
 /** A run, with the first property that it has broken. */
 export type ReportedRaft = {

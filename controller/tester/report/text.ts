@@ -7,16 +7,17 @@ import { count, grouped, seconds } from "../../base/words.ts";
 import type { VerdictName } from "../../check/check.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
+import { bodyText } from "../clients/body-text.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { sizeText } from "../shrink/variant.ts";
-import { bodyText, flightRemark, repeatsText } from "../verdict/body-text.ts";
-import { lossReasons } from "../verdict/judge.ts";
-import type { ShownFlight } from "../verdict/service-exchanges.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { caveatsOf, figuresOf, milliseconds, type ReportedRun, type StageOutcome, withTotals } from "./figures.ts";
 import { faultLines } from "./reported-story.ts";
+import { flightRemark, lossReasons, repeatsText } from "./story/flight-text.ts";
+import type { ShownFlight } from "./story/service-exchanges.ts";
+import { type Story, storyOf } from "./story/story.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
 export function testText(
@@ -24,7 +25,8 @@ export function testText(
   { columns, paint }: { readonly columns: number; readonly paint: Paint },
 ): string {
   const { result, judged, shrunk } = reported;
-  const { verdict, promises, story, steps, advice } = judged;
+  const { verdict, promises } = judged;
+  const { messages, steps, advice } = storyOf(reported);
   const whole = withTotals(reported);
   const figures = figuresOf(whole);
   const lines = [
@@ -50,8 +52,8 @@ export function testText(
     );
     lines.push("", `${diskTitle(stop)}:`, ...shown);
   }
-  if (story.length > 0 || (shrunk !== undefined && result.faults.length > 0))
-    lines.push("", ...storyLines(reported, columns, paint));
+  if (messages.length > 0 || (shrunk !== undefined && result.faults.length > 0))
+    lines.push("", ...storyLines(reported, messages, columns, paint));
   if (steps.length > 0) lines.push("", ...steps.map(({ atUs, text }) => `${timeOf(atUs, paint)}  ${text}`));
   const rule =
     (steps.length > 0 && result.failure === null) || judged.violation !== null
@@ -140,8 +142,12 @@ const faultLinesMax = 10;
 const routeWidthMin = 12;
 
 /** Messages in the order of time, and the first faults between them. In a shrunk run, all faults matter. */
-function storyLines({ result, judged, shrunk }: ReportedRun, columns: number, paint: Paint): readonly string[] {
-  const { story } = judged;
+function storyLines(
+  { result, shrunk }: ReportedRun,
+  story: Story["messages"],
+  columns: number,
+  paint: Paint,
+): readonly string[] {
   const [first, last] = shrunk === undefined ? [story[0]?.atUs ?? 0, story.at(-1)?.atUs ?? 0] : [0, Infinity];
   const faults = faultLines(result.faults, Infinity)
     .filter(({ atUs }) => atUs >= first && atUs <= last)

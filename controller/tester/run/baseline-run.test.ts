@@ -8,7 +8,7 @@ const settings = { durationUs: 1_000_000, workload: {} };
 test.each([
   ["ends", { interrupted: false }, 1],
   ["is interrupted", { interrupted: true }, 0],
-  ["is abandoned", { interrupted: false, benchFailure: "The disk is full." }, 0],
+  ["is abandoned", { interrupted: false, doubts: [{ voidsRun: true }] }, 0],
 ])(
   "given a run without faults that %s, then an outage counts only if that run was whole",
   async (_, calm, steadyNodes) => {

@@ -8,7 +8,7 @@ import { baselineOf, byKind, readBaselineOf } from "../clients/recovery/baseline
 import { plannedKinds } from "../plan/faults/nemesis.ts";
 import type { RunSettings, TestSettings } from "../plan/settings.ts";
 import type { ServedKind } from "../plan/workloads/workload.ts";
-import type { RecordedRun } from "./result.ts";
+import { isVoid, type RecordedRun } from "./result.ts";
 
 type Execute = (settings: RunSettings) => Promise<RecordedRun>;
 
@@ -65,7 +65,7 @@ export async function withCheckedOutages(
   const { recovery } = result;
   if (recovery?.ofModel === undefined || recovery.ofModel.outages.length === 0 || settings.isRealTime) return result;
   const calm = await run({ ...withoutFaults(settings), durationUs: Math.round(1.25 * settings.durationUs) });
-  const isCutShort = calm.interrupted || calm.benchFailure !== undefined;
+  const isCutShort = calm.interrupted || isVoid(calm);
   const [kinds, { nodes }] = [byKind(calm.calls), recovery.ofModel];
   const outages = recovery.ofModel.outages.map((outage) => {
     const atNodes = [...Map.groupBy(kinds.get(outage.kind) ?? [], ({ node }) => node).values()];

@@ -12,7 +12,9 @@ import { hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import { addressVariables, namedAddresses } from "../programs/addresses.ts";
 import type { ProgramCommand } from "../programs/command.ts";
 import { inRealTime, inVirtualTime, withSimulatedNetwork } from "../programs/command.ts";
+import { voiding } from "../programs/doubt.ts";
 import { NodeFailure, OutsideWorld, UnknownPorts } from "../programs/failures.ts";
+import { refusalDoubt } from "../programs/guard/refusals.ts";
 import { RunGuard } from "../programs/guard/run-guard.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import type { CapturedOutput } from "../programs/modules/captured-output.ts";
@@ -30,7 +32,7 @@ import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
 import { TimedLog } from "./node-logs.ts";
 import { RealNetwork, type RealSetup } from "./real-network.ts";
-import type { RecordedRun } from "./result.ts";
+import { type RecordedRun, withDoubts } from "./result.ts";
 import { hasServers } from "./run-sockets.ts";
 
 /** What runs on every node: a command, or a program that was loaded into this process. */
@@ -127,23 +129,20 @@ export async function executeRun(
     });
   const state = result.interrupted || result.isCostly === true ? "in a turn" : "idle";
   const ofRun = (result.bypasses ?? []).map((bypass) => data.withOriginalPath(bypass));
-  const { written, bypasses, sharing, outsideChanges, fileDoubt } = data.finish(program.keepsTurns ? state : "unknown");
+  const { written, bypasses, outsideChanges, doubts } = data.finish(program.keepsTurns ? state : "unknown");
   const { refused, served, stop } = guards.close(result.openedPorts?.map(({ port }) => port));
   if (hasServers(settings) && served.length > 0)
     throw new OutsideWorld(`the program starts a server of its own, at ${served[0]}`, true);
   const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
   if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
-  return {
-    ...result,
-    refused,
-    writtenFiles: written,
-    outsideChanges,
-    fileDoubt,
-    logLines: log.lines,
-    bypasses: [...ofRun, ...bypasses],
-    ...(sharing !== null && result.benchFailure === undefined && { failure: null, benchFailure: sharing }),
-    ...stop,
-  };
+  const recorded = { ...result, refused, writtenFiles: written, outsideChanges, logLines: log.lines };
+  const hasOwnData = settings.backing === undefined && result.events.filter(({ kind }) => kind === "starts").length > 1;
+  return withDoubts(
+    { ...recorded, bypasses: [...ofRun, ...bypasses] },
+    stop,
+    ...doubts,
+    refusalDoubt(refused, settings.backing, hasOwnData),
+  );
 }
 
 /** Imports lazily, since few tests need the simulator's boards. */
@@ -159,12 +158,11 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   try {
     await driver.drive();
   } catch (error) {
-    if (error instanceof UnprovenFlood)
-      return { ...driver.run.result(error), failure: null, benchFailure: error.message };
+    if (error instanceof UnprovenFlood) return withDoubts(driver.run.result(error), voiding(error.message));
     if (error instanceof Abandoned) {
       // The records may be too large to store.
       driver.run.world.log.length = 0;
-      return { ...driver.run.result(null), calls: [], benchFailure: error.message };
+      return withDoubts({ ...driver.run.result(null), calls: [] }, voiding(error.message));
     }
     if (!(error instanceof NodeFailure)) throw error;
     failure = error;

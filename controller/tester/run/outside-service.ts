@@ -5,10 +5,11 @@ import { connect } from "node:net";
 import { errorCode } from "../../../device/errors.ts";
 import { NoVerdict } from "../../base/shell.ts";
 import type { EndName, Endpoint } from "../../bench/local/link.ts";
+import { type Doubt, voiding } from "../programs/doubt.ts";
 import { addressText } from "../programs/outside/server-address.ts";
 import type { OutsideVariable } from "../programs/outside/variables.ts";
 import type { RealService, StartRealService } from "./real-service.ts";
-import type { RecordedRun } from "./result.ts";
+import { type RecordedRun, withDoubts } from "./result.ts";
 
 const connectMsMax = 10_000;
 /** The first bytes of a handshake of TLS. */
@@ -33,12 +34,10 @@ export function outsideService(variable: OutsideVariable): StartRealService {
       texts.set(node, variable.withServers(await Promise.all(variable.servers.map((each) => forwardTo(each, node)))));
     return {
       variablesOf: (node) => ({ [variable.name]: texts.get(node) ?? "" }),
-      amend: (result) => ({
-        ...result,
-        ...(seen.renamedForTls !== null &&
-          hasNeverWorked(result) &&
-          tlsDoubt(variable.name, seen.renamedForTls, result)),
-      }),
+      amend: (result) =>
+        seen.renamedForTls !== null && hasNeverWorked(result)
+          ? withDoubts(result, tlsDoubt(variable.name, seen.renamedForTls, result))
+          : result,
     };
   };
 }
@@ -47,11 +46,11 @@ function hasNeverWorked({ calls, interrupted }: RecordedRun): boolean {
   return !interrupted && calls.every(({ outcome }) => outcome !== "ok");
 }
 
-function tlsDoubt(name: string, host: string, { failure }: RecordedRun): Pick<RecordedRun, "failure" | "benchFailure"> {
-  const benchFailure =
+function tlsDoubt(name: string, host: string, { failure }: RecordedRun): Doubt {
+  const reason =
     `${failure?.summary ?? failure?.message ?? "No request succeeded."} The nodes use TLS, and their ${name} has 127.0.0.1 in place of ${host}, which ` +
     "the certificate may not cover. Give the client the server's name, as with servername, or test without TLS.";
-  return { failure: null, benchFailure };
+  return voiding(reason);
 }
 
 /** A forwarder accepts a connection before it has one to the server, so a node could not report a wrong address clearly. */

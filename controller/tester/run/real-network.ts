@@ -4,6 +4,7 @@ import type { NamedServer } from "../../../device/program/protocol/guard.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
+import { voiding } from "../programs/doubt.ts";
 import type { OutsideWorld } from "../programs/failures.ts";
 import type { Guarding, NodeReach } from "../programs/guard/run-guard.ts";
 import { addressText } from "../programs/outside/server-address.ts";
@@ -11,7 +12,7 @@ import { type Conditions, Forwarders } from "../world/forwarders/forwarders.ts";
 import { PeerPaths } from "../world/forwarders/peer-paths.ts";
 import { SocketWatch } from "../world/forwarders/socket-watch.ts";
 import type { RealService, ServicePort, StartRealService } from "./real-service.ts";
-import type { RecordedRun } from "./result.ts";
+import { type RecordedRun, withDoubts } from "./result.ts";
 
 /** What a program has in real time. */
 export type RealSetup = {
@@ -146,10 +147,12 @@ export class RealNetwork {
     const own: RecordedRun = {
       ...recorded,
       ...(this.#settings.isRealTime && this.#hasSockets && this.#reachOfFaults(recorded)),
-      ...(doubt !== null && { failure: null, benchFailure: doubt }),
       ...(this.hasStray && { interrupted: false }),
     };
-    return this.#services.reduce((result, service) => service.amend?.(result) ?? result, own);
+    return this.#services.reduce(
+      (result, service) => service.amend?.(result) ?? result,
+      withDoubts(own, doubt === null ? null : voiding(doubt)),
+    );
   }
 
   get #hasSockets(): boolean {

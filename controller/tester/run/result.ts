@@ -13,6 +13,7 @@ import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
+import type { Doubt } from "../programs/doubt.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
 import type { GoroutineDelay } from "../programs/host-listener.ts";
 import type { DiskStop, WrittenFiles } from "../world/disk/node-directory.ts";
@@ -69,8 +70,6 @@ export type RecordedRun = {
   readonly writtenFiles?: readonly WrittenFiles[];
   /** The files outside the nodes' own folders that they have changed. */
   readonly outsideChanges?: readonly string[] | undefined;
-  /** Follows the reason of a broken promise, if a copy of one of the user's files may explain it. */
-  readonly fileDoubt?: string | undefined;
   /** Whether a node was stopped at a file operation, be it by `--nemesis` or by an experiment's `recorded` section. */
   readonly hasFileStops?: true;
   readonly offeredFaults?: readonly AdapterKind[];
@@ -85,8 +84,8 @@ export type RecordedRun = {
   /** What the nodes have logged. Off boards, only the latest lines are kept. No part of the fingerprint. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;
-  /** Why the bench could not complete the run or its records, or keep its nodes apart. */
-  readonly benchFailure?: string;
+  /** All trouble of the bench, except its stalls. Add to it with `withDoubts`. */
+  readonly doubts?: readonly Doubt[];
   readonly interrupted: boolean;
   /** In real time: how far the bench fell behind its schedule at worst. 0 in virtual time. */
   readonly lagUs: number;
@@ -118,3 +117,16 @@ export type RecordedRun = {
   /** Missing unless the run belongs to a stage. */
   readonly stage?: StageRecord;
 };
+
+/** The run with further doubts. One that voids the run has come before any failure of the program, which then shows nothing. */
+export function withDoubts(run: RecordedRun, ...given: readonly (Doubt | null | undefined)[]): RecordedRun {
+  const added = given.filter((doubt) => doubt != null);
+  if (added.length === 0) return run;
+  const doubted = { ...run, doubts: [...(run.doubts ?? []), ...added] };
+  return isVoid(doubted) ? { ...doubted, failure: null } : doubted;
+}
+
+/** Whether trouble of the bench has cut a run short, or spoilt its records. */
+export function isVoid({ doubts = [] }: RecordedRun): boolean {
+  return doubts.some(({ voidsRun }) => voidsRun);
+}

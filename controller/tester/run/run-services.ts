@@ -2,6 +2,7 @@
 
 import type { EventQueue } from "../../../sim/kernel/queue.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
+import { type Doubt, voiding } from "../programs/doubt.ts";
 import { serviceHostsOf } from "../programs/service-hosts.ts";
 import { lackSentence } from "../world/backing/lacks.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
@@ -58,10 +59,11 @@ export class RunServices {
     return hasMissed ? { ...fault, missedTraffic: true } : fault;
   }
 
-  /** Why the run can have no verdict; `null` if the services have behaved as their originals do. */
-  get doubt(): string | null {
+  /** `null` if the services have behaved as their originals do. */
+  get doubt(): Doubt | null {
     const { lacks, failure } = this.#services;
-    if (failure !== null) return `${failure} That is a bug in Adrift's services, and says nothing about your program.`;
-    return lacks.length === 0 ? null : lackSentence(lacks);
+    if (failure !== null)
+      return voiding(`${failure} That is a bug in Adrift's services, and says nothing about your program.`);
+    return lacks.length === 0 ? null : voiding(lackSentence(lacks));
   }
 }

@@ -9,6 +9,7 @@ import type { RunSettings } from "../plan/settings.ts";
 import { workloads } from "../plan/workloads/index.ts";
 import type { StartHost } from "../programs/host-listener.ts";
 import { withGuard } from "../programs/modules/guard.ts";
+import { storyOf } from "../report/story/story.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { RunDriver } from "./driver.ts";
 import { recordRun, startInProcess } from "./execute.ts";
@@ -68,5 +69,7 @@ export async function tryHosts(
   };
   const watcher = { onProgress: () => undefined, isInterrupted };
   const result = await withGuard((guard) => recordRun(new RunDriver(settings, start, watcher, guard)));
-  return { ...judgeRun(result, { ...settings, availability: null }), result };
+  const judged = judgeRun(result, { ...settings, availability: null });
+  const { messages, ...story } = storyOf({ result, judged });
+  return { ...judged, ...story, story: messages, result };
 }

@@ -218,8 +218,12 @@ export class Run {
   /** Throws the first error of a program. */
   examine(): void {
     const { world, nodes } = this;
-    // Ends the run, whose result then has this doubt instead of a failure.
-    if (this.#services?.doubt) throw new NodeFailure(this.#services.doubt);
+    if (this.#services?.doubt) {
+      // The open calls may have had an effect on the earlier answers, which still count.
+      this.giveUp();
+      // Ends the run, whose result then has this doubt instead of a failure.
+      throw new NodeFailure(this.#services.doubt.reason);
+    }
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
       if (event?.kind === "fails" && !this.#sockets.tolerates(event.error)) throw failureOf(event.node, event.error);
@@ -258,7 +262,7 @@ export class Run {
       recovery: load.recovery,
       readSample: load.readSample,
       failure: failure?.toProgramFailure() ?? null,
-      ...(doubt !== null && { failure: null, benchFailure: doubt }),
+      ...(doubt !== null && { failure: null, doubts: [doubt] }),
       interrupted: false,
       lagUs: 0,
       ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),

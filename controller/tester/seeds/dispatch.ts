@@ -1,6 +1,7 @@
 /** Spreads the runs of a series over the lanes. The result is that of one run after the other, however many lanes there are. */
 
 import type { RunWatcher } from "../run/driver.ts";
+import { isVoid } from "../run/result.ts";
 import type { Job, JobResult, RunJob } from "./lane.ts";
 import type { WorkerLane } from "./worker-lane.ts";
 
@@ -109,7 +110,7 @@ export class Dispatch {
     const last = this.#jobs.findIndex((_, place) => {
       const { verdict, result } = this.ended.get(place)?.digest ?? {};
       if (verdict === "unknown") undecided += 1;
-      const isCutShort = result?.interrupted === true || result?.benchFailure !== undefined;
+      const isCutShort = result !== undefined && (result.interrupted || isVoid(result));
       return this.#errors.has(place) || verdict === "invalid" || isCutShort || undecided === undecidedMax;
     });
     return last === -1 ? this.#jobs.length : last + 1;

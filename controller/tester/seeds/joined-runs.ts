@@ -2,15 +2,15 @@
 
 import { count } from "../../base/words.ts";
 import { type Call, type Judged, kept } from "../../check/workloads/calls.ts";
-import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
 import type { Recovery } from "../clients/ending.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
+import { measureRun } from "../report/costs.ts";
+import { faultEffects } from "../report/fault-effects.ts";
 import { countMessages, type JoinedRuns } from "../report/figures.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { measureRun } from "../verdict/costs.ts";
-import { allBypasses, faultEffects } from "../verdict/fault-reach.ts";
+import { applyDoubts } from "../verdict/doubts.ts";
+import { allBypasses } from "../verdict/fault-reach.ts";
 import { judgeFaults } from "../verdict/faults.ts";
-import { doubtGuards } from "../verdict/guards.ts";
 import { type JudgedRun, judgeService, type RunDemands, worstOf } from "../verdict/judge.ts";
 import { judgeRecovery } from "../verdict/recovery.ts";
 import type { SeedRun } from "./seed-run.ts";
@@ -55,6 +55,7 @@ export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): Joined
     idleFaults: results.flatMap(({ idleFaults = [] }) => idleFaults),
     bypasses: results.flatMap(({ bypasses = [] }) => bypasses),
     remarks: [...new Set(results.flatMap(({ remarks = [] }) => remarks))],
+    doubts: digests.flatMap(({ result }) => result.doubts ?? []),
     refused: [...new Set(digests.flatMap(({ result }) => result.refused ?? []))],
     unsentRequests: results.reduce((sum, { unsentRequests }) => sum + unsentRequests, 0),
     recovery: slowestRecovery(results.flatMap(({ recovery }) => recovery ?? [])),
@@ -80,14 +81,13 @@ export function judgeSeries(
   digests: readonly RunDigest[],
   demands: RunDemands,
 ): JudgedRun {
-  const stalls = new MachineStalls(result);
   const answers = result.calls.filter(({ outcome }) => outcome === "ok").length;
   const reason = `In each run, one order of the calls agrees with real time and with the model: ${count(answers, "answer")} in all.`;
   const promises: readonly Judged[] = [
     ...last.promises.filter(({ name }) => name === "raft"),
     ...(answers === 0 ? [] : [kept("linearizable", reason)]),
-    ...judgeService(result, demands, stalls, judgeRecovery(result, false, stalls)).map((each) => ({
-      ...doubtGuards(each, result),
+    ...applyDoubts(judgeService(result, demands, judgeRecovery(result, false)), result).map((each) => ({
+      ...each,
       calls: [],
     })),
     ...judgeFaults(demands, result),

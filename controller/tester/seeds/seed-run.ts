@@ -6,7 +6,7 @@ import type { ReportedRun } from "../report/figures.ts";
 import { withCheckedOutages } from "../run/baseline-run.ts";
 import type { ExecuteRun, RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
-import type { RecordedRun } from "../run/result.ts";
+import { isVoid, type RecordedRun } from "../run/result.ts";
 import { sizeOf, type VariantRun } from "../shrink/variant.ts";
 import { confirmHang, type ShrinkParts, smallestFailure } from "../shrink/variant-runs.ts";
 import { judgeRun, type RunDemands } from "../verdict/judge.ts";
@@ -91,8 +91,8 @@ function withVariant(run: SeedRun, varied: VariantRun | null): SeedRun {
   return { ...run, result, judged, shrunk: { variant, from: run.shrunk?.from ?? sizeOf(run.result) } };
 }
 
-function isComplete({ interrupted, benchFailure }: RecordedRun): boolean {
-  return !interrupted && benchFailure === undefined;
+function isComplete(result: RecordedRun): boolean {
+  return !result.interrupted && !isVoid(result);
 }
 
 /** Compares two runs of a seed. @param again `null` if the run was not repeated. */

@@ -2,6 +2,7 @@
 
 import { grouped } from "../../base/words.ts";
 import type { GoroutineDelay } from "../programs/host-listener.ts";
+import { storyOf } from "../report/story/story.ts";
 import { propertyOf, type Search, type StageRun } from "./search.ts";
 
 const gaps: Readonly<Record<string, string>> = {
@@ -98,7 +99,6 @@ function placesOf(delays: readonly GoroutineDelay[]): string {
 }
 
 function withDelays(failed: StageRun, delays: readonly GoroutineDelay[], finding: string): StageRun {
-  const { judged } = failed;
   const distinct = [...new Map(delays.map((each) => [`${each.node} ${each.place}`, each])).values()];
   if (distinct.length === 0) return failed;
   const steps = distinct.flatMap((delay) => [
@@ -107,9 +107,10 @@ function withDelays(failed: StageRun, delays: readonly GoroutineDelay[], finding
       ? []
       : [{ atUs: delay.toUs, text: `That goroutine of ${delay.node} continues at ${delay.place}.` }]),
   ]);
-  const story = [...steps, ...judged.steps].sort((one, other) => one.atUs - other.atUs);
-  const advice = [judged.advice ?? [], finding, lesson].flat().join(" ");
-  return { ...failed, judged: { ...judged, steps: story, advice, delays: distinct } };
+  const story = storyOf(failed);
+  const allSteps = [...steps, ...story.steps].sort((one, other) => one.atUs - other.atUs);
+  const advice = [story.advice ?? [], finding, lesson].flat().join(" ");
+  return { ...failed, story: { ...story, steps: allSteps, advice, delays: distinct } };
 }
 
 function delayText({ node, place, before, fromUs, toUs }: GoroutineDelay): string {

@@ -9,11 +9,12 @@ import type { StageName } from "../plan/stage-names.ts";
 import type { StageCase } from "../plan/stage-schedule.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { NodeFailure } from "../programs/failures.ts";
+import type { StoryStep } from "../report/story/raft-story.ts";
+import { storyOf } from "../report/story/story.ts";
 import type { DirectedSettings } from "../run/director.ts";
 import type { RecordedRun } from "../run/result.ts";
 import { Run } from "../run/run.ts";
 import { judgeRun } from "../verdict/judge.ts";
-import type { StoryStep } from "../verdict/raft-story.ts";
 import { StageDirector } from "./director.ts";
 import { casesOfStage } from "./schedules/plots.ts";
 import { propertyOf, type Search, type StageRun, search, shrink } from "./search.ts";
@@ -118,10 +119,12 @@ function runAll<Result>(program: Program, searching: Search<Result>): Result {
 }
 
 /** Why a run is invalid; `null` if it is not. */
-export function failureOf({ stageCase, result, judged }: StageRun): StageFailure | null {
-  const { violation, promises, advice: rule, steps: story } = judged;
+export function failureOf(run: StageRun): StageFailure | null {
+  const { stageCase, result, judged } = run;
+  const { violation, promises } = judged;
   const broken = promises.find(({ verdict }) => verdict === "invalid");
   if (broken === undefined) return null;
+  const { advice: rule, steps: story } = storyOf(run);
   const problem = violation?.problem ?? broken.reason;
   return { stageCase, property: propertyOf(judged) ?? broken.name, problem, rule, story, result, violation };
 }

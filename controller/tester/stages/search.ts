@@ -1,12 +1,12 @@
 /** Searches a stage for a failure, and then for the smallest schedule that shows it. The caller runs each case. */
 
 import { type StageCase, scheduleOf, wordsOf } from "../plan/stage-schedule.ts";
-import type { RecordedRun } from "../run/result.ts";
+import type { StorySource } from "../report/story/story.ts";
 import type { JudgedRun } from "../verdict/judge.ts";
 import { withAimedCrash } from "./unsaved.ts";
 
 /** A run of a case. */
-export type StageRun = { readonly stageCase: StageCase; readonly result: RecordedRun; readonly judged: JudgedRun };
+export type StageRun = StorySource & { readonly stageCase: StageCase };
 
 /** Yields the cases to run, and receives their runs. */
 export type Search<Result> = Generator<StageCase, Result, StageRun>;

@@ -10,7 +10,7 @@ import type { DirectedSettings } from "../run/director.ts";
 import { runGuarded } from "../run/driver.ts";
 import { executeRun, type NodeProgram, type RunTools } from "../run/execute.ts";
 import { type NodeLogs, readLogs, restoreLogs } from "../run/node-logs.ts";
-import type { RecordedRun } from "../run/result.ts";
+import { isVoid, type RecordedRun } from "../run/result.ts";
 import { judgeRun } from "../verdict/judge.ts";
 import { withDecisiveDelay, withDelayCaveat } from "./delays.ts";
 import { runInProcess, stageSettings } from "./in-process.ts";
@@ -94,8 +94,8 @@ export async function runStage(
     searchAllCases(plan, cases, { mayUseFewerNodes: plan.nodes === undefined, mayContinue }),
   );
   const explained = await runAll(withDecisiveDelay(run, () => !tools.watcher.isInterrupted()));
-  const { interrupted, benchFailure, isCostly = false } = run.result;
-  const isCutShort = interrupted || benchFailure !== undefined || (run.judged.verdict === "invalid" && isCostly);
+  const { interrupted, isCostly = false } = run.result;
+  const isCutShort = interrupted || isVoid(run.result) || (run.judged.verdict === "invalid" && isCostly);
   const again = isRealTime || isCutShort ? null : await runCase(run.stageCase, watcher.onMessage, run);
   restoreLogs(folder, logsOf.get(run) ?? []);
   plan.onTranscript?.(transcripts.get(run) ?? new Transcript());

@@ -1,7 +1,7 @@
 /** The story of a stage's run: its steps, leaders and answers as sentences. */
 
 import type { NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
-import { stepOf } from "../verdict/raft-story.ts";
+import { stepOf } from "../report/story/raft-story.ts";
 
 /** A sentence of the story. A step may rewrite its own, to add the result. */
 export type StoryMoment = { readonly atUs: number; text: string; readonly isRequest?: true };

@@ -2,28 +2,23 @@
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
-import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
-import { endOfWait, type MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { broken, type Call, kept, keyOf } from "../../check/workloads/calls.ts";
+import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
+import { bodyText } from "../clients/body-text.ts";
 import { begunResponseType } from "../clients/http/open-response.ts";
 import { extraField, type Workload } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { bodyText } from "./body-text.ts";
+import type { Finding } from "./doubts.ts";
 
 /** Fewer requests between faults may all have met nodes that were still recovering. */
 const calmCallsMin = 5;
 
 /** Checks that each type of request succeeded at least once. If one had no real chance, the run is undecided. */
-export function judgeAnswers(
-  calls: readonly Call[],
-  workload: Workload,
-  result: RecordedRun,
-  stalls: MachineStalls,
-): Judged {
+export function judgeAnswers(calls: readonly Call[], workload: Workload, result: RecordedRun): Finding {
   const requested = new Set(calls.map(({ request }) => request.type ?? ""));
   for (const type of requested) {
     const ofType = calls.filter(({ request }) => request.type === type);
     if (ofType.some(({ outcome }) => outcome === "ok")) continue;
-    const [first] = ofType;
     const error = ofType.find(({ answer }) => answer !== null)?.answer;
     const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
     const silence = hasBegunResponse(ofType, result)
@@ -36,9 +31,10 @@ export function judgeAnswers(
     // A user's generator may be at fault, or make this type too rarely.
     if (mayHaveHadNoChance(ofType, result) || workload.isUserDefined === true)
       return { name: "answers", verdict: "unknown", reason, calls: [] };
-    const judged = broken("answers", reason, first === undefined ? [] : [first]);
-    const { fromUs, toUs } = spanOf(ofType);
-    return stalls.explainWait(fromUs, toUs) ? stalls.excuse(judged) : judged;
+    return {
+      ...broken("answers", reason, ofType.slice(0, 1)),
+      witnesses: [{ kind: "no progress", ...spanOf(ofType) }],
+    };
   }
   const ok = calls.filter(({ outcome }) => outcome === "ok").length;
   const how = workload.http === undefined ? "were answered" : "succeeded";

@@ -2,18 +2,18 @@
 
 import type { Flight } from "../../../sim/nodes/nodes.ts";
 import { count, seconds } from "../../base/words.ts";
-import { broken, type Call, type Judged } from "../../check/workloads/calls.ts";
-import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { broken, type Call } from "../../check/workloads/calls.ts";
+import { bodyText } from "../clients/body-text.ts";
 import { bodyOf, findHang } from "../clients/unanswered.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { bodyText } from "./body-text.ts";
+import type { Finding } from "./doubts.ts";
 
 /** The name of the promise that no request hangs. */
 export const hangPromise = "liveness";
 
 /** A broken promise if a request hangs, and otherwise none. */
-export function judgeHangs(result: RecordedRun, workload: Workload, stalls: MachineStalls): readonly Judged[] {
+export function judgeHangs(result: RecordedRun, workload: Workload): readonly Finding[] {
   const hang = findHang(result, workload);
   // The programs die at the end of the run, so the last event shows whether the wait was complete.
   if (hang === null || hang.untilUs > (result.events.at(-1)?.atUs ?? 0)) return [];
@@ -38,7 +38,7 @@ export function judgeHangs(result: RecordedRun, workload: Workload, stalls: Mach
     `${request.message.dest} never answered ${asked}. ${why} ${waited}.${later} ${question} ` +
     "If such a request may wait for ever, as for a lock, export mayWait(request) from the model file.";
   const judged = broken(hangPromise, reason, [call ?? unansweredCallOf(request, true)]);
-  return [stalls.explainWait(request.atUs, untilUs) ? stalls.excuse(judged) : judged];
+  return [{ ...judged, witnesses: [{ kind: "wait", fromUs: request.atUs, toUs: untilUs }] }];
 }
 
 /** The call of a request that the history lacks. */

@@ -1,9 +1,9 @@
 /** Finds a route of an HTTP service that never works. Its requests have no definite answers, so the model cannot check them. */
 
 import type { Call, Judged } from "../../check/workloads/calls.ts";
+import { bodyText } from "../clients/body-text.ts";
 import { byKind } from "../clients/recovery/baseline.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
-import { bodyText } from "./body-text.ts";
 
 /** A segment without a digit may still be an id, whose few requests have all had bad luck. */
 const errorsMin = 5;

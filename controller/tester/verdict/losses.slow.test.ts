@@ -3,11 +3,11 @@
 import * as fc from "fast-check";
 import { describe, expect, test } from "vitest";
 import { workloads } from "../plan/workloads/index.ts";
+import { measureRun } from "../report/costs.ts";
 import { testDocument } from "../report/document.ts";
 import { renderTestReport } from "../report/html.ts";
 import { testText } from "../report/text.ts";
 import { tryProgram } from "../run/run.fixture.ts";
-import { measureRun } from "./costs.ts";
 
 const error = (code) => ({ type: "error", code });
 const valuesOf = (log, key = null) => log.filter(([each]) => each === key).map(([, value]) => value);

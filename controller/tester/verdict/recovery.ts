@@ -4,12 +4,12 @@ import { errorCodes } from "../../../device/node/message.ts";
 import { count, listed, seconds } from "../../base/words.ts";
 import { broken, type Call, type Judged, kept } from "../../check/workloads/calls.ts";
 import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.ts";
-import type { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
+import { bodyText } from "../clients/body-text.ts";
 import type { ModelRecovery, Outage, Recovery, UnansweredReads } from "../clients/ending.ts";
 import { refusedAnswer, resetAnswer } from "../clients/http/exchange.ts";
 import { findUnready } from "../clients/readiness.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { bodyText } from "./body-text.ts";
+import type { Finding } from "./doubts.ts";
 
 const name = "recovery";
 
@@ -22,14 +22,14 @@ const dataDoubt =
 const longerAdvice = "If the service needs longer, export recoveryMs from the model file.";
 
 /** @param isDemanded Whether the user has demanded any availability. */
-export function judgeRecovery(result: RecordedRun, isDemanded: boolean, stalls: MachineStalls): readonly Judged[] {
+export function judgeRecovery(result: RecordedRun, isDemanded: boolean): readonly Finding[] {
   const { recovery } = result;
   if (recovery === undefined) return [];
   const { ofModel, fromUs, toUs } = recovery;
   const judged = ofModel ? judgeByRules(ofModel, result, isDemanded) : judgeFinalReads(recovery, result, isDemanded);
   return judged
     .map((each) => withUnreadyNode(each, result))
-    .map((each) => (each.verdict === "invalid" && stalls.shortenWait(fromUs, toUs) ? stalls.excuse(each) : each));
+    .map((each) => ({ ...each, witnesses: [{ kind: "wait", fromUs, toUs }] }));
 }
 
 /** The model's judgement, which also says so if the run has waited in vain for better final reads. */

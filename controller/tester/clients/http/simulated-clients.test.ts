@@ -2,8 +2,8 @@
 
 import { expect, test } from "vitest";
 import { HttpOutcomes, httpMessageOf } from "../../plan/workloads/http-model.ts";
-import { bodyText } from "../../verdict/body-text.ts";
 import { Machines } from "../../world/sockets/machines.fixture.ts";
+import { bodyText } from "../body-text.ts";
 import { Clients } from "../clients.ts";
 import { encodeRequest, responseBytesMax } from "./exchange.ts";
 

@@ -28,7 +28,7 @@ describe.runIf(process.platform === "linux")("a shell command", () => {
     const environment = { PATH: process.env.PATH, ADRIFT_FILES: JSON.stringify({ testFolder: own }) };
     const command = guards.commandFor({ file: "sh", args: ["-ec", script], folder: own, environment });
     const { status, stderr } = spawnSync(command.file, command.args, { cwd: own, env: command.environment });
-    const reason = guards.close().stop?.benchFailure;
+    const reason = guards.close().stop?.reason;
     expect(hashesIn(users)).toEqual(before);
     return { status, reason, errors: String(stderr) };
   }

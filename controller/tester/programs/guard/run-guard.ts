@@ -12,6 +12,7 @@ import type { Place } from "../../../../device/program/protocol/sockets.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { orElse, realPath, removePath } from "../../../base/file-system.ts";
 import type { ProgramCommand } from "../command.ts";
+import { type Doubt, voiding } from "../doubt.ts";
 import { ownAddresses } from "../local-ports.ts";
 import { addressText } from "../outside/server-address.ts";
 import { findKernelGuard, type KernelGuard, underKernelGuard } from "./kernel-guard.ts";
@@ -32,7 +33,7 @@ export type GuardFindings = {
   /** Those that a node has tried in vain, although a real socket of a node has served them at some time. */
   readonly served: readonly string[];
   /** Set if a node was stopped before it could change a file of the user. It replaces the failure of that node. */
-  readonly stop: { readonly failure: null; readonly benchFailure: string } | undefined;
+  readonly stop: Doubt | undefined;
 };
 
 const nothing: NodeReach = { ports: [], redirects: {} };
@@ -122,14 +123,14 @@ export class RunGuard {
     for (const [refused, port] of this.#simulated)
       if (!simulatedPorts.includes(port)) notes.push({ refused, unlessServed: port });
     const places = new Set<unknown>(notes.flatMap((note) => ("served" in note ? note.served : [])));
-    const [benchFailure] = notes.flatMap(stopSentence);
+    const [stop] = notes.flatMap(stopSentence).map((reason) => voiding(reason));
     const refusals = notes.filter((note) => "refused" in note);
     const addressesWhere = (isServed: boolean): string[] =>
       refusals.filter(({ unlessServed }) => places.has(unlessServed) === isServed).map(({ refused }) => refused);
     return {
       refused: [...new Set([...withoutSearchDomains([...this.#names]), ...addressesWhere(false)])],
       served: addressesWhere(true),
-      stop: benchFailure === undefined ? undefined : { failure: null, benchFailure },
+      stop,
     };
   }
 

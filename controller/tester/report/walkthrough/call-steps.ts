@@ -6,8 +6,8 @@ import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { seconds, shortened } from "../../../base/words.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import { isHttpRequest, isHttpResponse } from "../../../check/workloads/http-calls.ts";
-import { bodyText } from "../../verdict/body-text.ts";
-import { lossReasons } from "../../verdict/judge.ts";
+import { bodyText } from "../../clients/body-text.ts";
+import { lossReasons } from "../story/flight-text.ts";
 import type { Focus } from "./focus.ts";
 import type { Step, StoredRecords } from "./model.ts";
 

@@ -3,7 +3,7 @@
 import { appendTo, countLeading } from "../../../../device/lists.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { isHttpResponse } from "../../../check/workloads/http-calls.ts";
-import { bodyText } from "../../verdict/body-text.ts";
+import { bodyText } from "../../clients/body-text.ts";
 import { textLengthMax } from "./call-steps.ts";
 
 /** A message and its reply, which are shown or left out together. */

@@ -2,8 +2,8 @@
 
 import { cableBetween, type NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
-import { isOfSocket } from "../../verdict/socket-traffic.ts";
 import type { DiskStop } from "../../world/disk/node-directory.ts";
+import { isOfSocket } from "../../world/sockets/payload.ts";
 import { diskLines } from "../disk-story.ts";
 import type { Period, Places, Step, StoredRecords } from "./model.ts";
 

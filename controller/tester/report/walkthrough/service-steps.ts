@@ -2,10 +2,10 @@
 
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { shortened } from "../../../base/words.ts";
+import { backingPartText } from "../../clients/body-text.ts";
 import { spanOf } from "../../verdict/answers.ts";
-import { backingPartText } from "../../verdict/body-text.ts";
-import type { ServiceExchange, ShownFlight } from "../../verdict/service-exchanges.ts";
-import { serviceTrafficOf } from "../../verdict/service-traffic.ts";
+import type { ServiceExchange, ShownFlight } from "../story/service-exchanges.ts";
+import { serviceTrafficOf } from "../story/service-traffic.ts";
 import { labelLengthMax } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
 import type { Focus } from "./focus.ts";

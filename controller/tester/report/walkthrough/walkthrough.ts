@@ -2,7 +2,7 @@
 
 import { count, listed } from "../../../base/words.ts";
 import { sizeText } from "../../shrink/variant.ts";
-import { servicesIn } from "../../verdict/service-exchanges.ts";
+import { servicesIn } from "../story/service-exchanges.ts";
 import { callSteps } from "./call-steps.ts";
 import { type Choice, chooseBrief, chooseDetailed } from "./choice.ts";
 import { faultSteps, periodsOf, servicePeriodsOf } from "./fault-steps.ts";

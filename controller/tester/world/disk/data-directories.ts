@@ -10,6 +10,7 @@ import { UserError } from "../../../base/shell.ts";
 import { grouped } from "../../../base/words.ts";
 import type { Bypass } from "../../programs/bypass.ts";
 import type { ProgramCommand } from "../../programs/command.ts";
+import { type Doubt, voiding } from "../../programs/doubt.ts";
 import type { OpenFile } from "../../programs/process/open-resources.ts";
 import { NodeFolder } from "./copies/node-folder.ts";
 import { copyLimits } from "./copies/project-listing.ts";
@@ -24,11 +25,10 @@ import { findOverlayDoubt, findRefusal, originalOf, overlayIn, removeOverlay } f
 export type FileFindings = {
   readonly written: readonly WrittenFiles[];
   readonly bypasses: readonly Bypass[];
-  /** Why the run can have no verdict, if data has or may have passed between nodes or runs through a file, or a change was refused. */
-  readonly sharing: string | null;
+  /** Data may have passed between nodes or runs through a file, a change was refused, or a copy may explain a failure. */
+  readonly doubts: readonly Doubt[];
   /** See `RecordedRun`. */
   readonly outsideChanges?: readonly string[];
-  readonly fileDoubt?: string | undefined;
 };
 
 type Borrowed = { readonly from: TestFolders; readonly set: FolderSet; readonly atMs: number };
@@ -105,19 +105,25 @@ export class DataDirectories {
 
   /** Ends a run whose processes were killed. */
   finish(state: KilledState): FileFindings {
-    if (this.#borrowed === null) return { written: [], bypasses: [], sharing: null };
+    if (this.#borrowed === null) return { written: [], bypasses: [], doubts: [] };
     const { from, set, atMs } = this.#borrowed;
     const uses = takeJournal(journalOf(set));
-    if (uses === null) return { written: this.#giveBack(state), bypasses: [], sharing: tooManyUses };
+    if (uses === null) return { written: this.#giveBack(state), bypasses: [], doubts: [voiding(tooManyUses)] };
     const all = [...uses, ...usesOfOpenFiles(this.#openFiles, overlayIn(set.path))];
     const { sharing, bypasses } = from.outside.judgeRun(all);
     const excess = uses.some(({ use }) => use === "begin") ? null : from.snapshot.findChangedExcess(atMs);
+    const [fatal, ofCopy] = [
+      findRefusal(uses) ?? sharing ?? (excess && excessSentence(excess)),
+      findOverlayDoubt(uses),
+    ];
     return {
       written: this.#giveBack(state),
       bypasses,
-      sharing: findRefusal(uses) ?? sharing ?? (excess && excessSentence(excess)),
       outsideChanges: from.outside.findChanges(all),
-      fileDoubt: findOverlayDoubt(uses) ?? undefined,
+      doubts: [
+        ...(fatal === null ? [] : [voiding(fatal)]),
+        ...(ofCopy === null ? [] : [{ reason: ofCopy, causes: "wrong answers" } as const]),
+      ],
     };
   }
 

@@ -2,9 +2,10 @@
 
 import { createRandom } from "../../../../device/random.ts";
 import { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import { bodyText } from "../../clients/body-text.ts";
 import { meshBench } from "../../plan/node-bench.ts";
+import { flightRemark } from "../../report/story/flight-text.ts";
 import { RunSockets } from "../../run/run-sockets.ts";
-import { bodyText, flightRemark } from "../../verdict/body-text.ts";
 import { Traffic } from "../traffic.ts";
 
 export const places = { n1: { address: "10.80.0.1", port: 40_000 }, n2: { address: "10.80.0.2", port: 8080 } };

@@ -1,6 +1,7 @@
 /** Bytes on the simulated network are strings with one character for each byte. */
 
 import { parseExact } from "../../../../device/node/exact-json.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
 
 /** A run's events keep this much of a text. The checksum of its packet covers the rest. */
 const shownBytesMax = 2_000;
@@ -47,4 +48,9 @@ function jsonOrText(text: string): unknown {
   } catch {
     return text;
   }
+}
+
+/** Whether a message stands for bytes on a simulated socket. */
+export function isOfSocket({ checksum }: Flight): boolean {
+  return checksum !== undefined;
 }

@@ -9,7 +9,7 @@ import { encodeConnect, encodeRequest } from "../../../../../device/gateway/zook
 import { RecordWriter } from "../../../../../device/gateway/zookeeper/records.ts";
 import * as zookeeper from "../../../../../device/gateway/zookeeper/response.ts";
 import { type BuiltInService, builtInServices } from "../../../../experiment/programs/backing.ts";
-import { bodyText } from "../../../verdict/body-text.ts";
+import { bodyText } from "../../../clients/body-text.ts";
 import { dataOf } from "../payload.ts";
 import { createServiceReaders } from "./service-readers.ts";
 

@@ -1,7 +1,7 @@
 /** Follows the log of a learner's node through its reports. */
 
-import { committedBy, type ReportedEntry } from "../../../device/node/raft-reports.ts";
-import type { NodeEvent } from "../../../sim/nodes/nodes.ts";
+import { committedBy, type ReportedEntry } from "../../../../device/node/raft-reports.ts";
+import type { NodeEvent } from "../../../../sim/nodes/nodes.ts";
 
 /** Empty from each start of the node until it reports its log. */
 export class ReportedLog {

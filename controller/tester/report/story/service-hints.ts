@@ -1,7 +1,7 @@
 /** Points out what is easy to miss among the commands to backing services. */
 
-import { seconds, shortened } from "../../base/words.ts";
-import { backingPartText } from "./body-text.ts";
+import { seconds, shortened } from "../../../base/words.ts";
+import { backingPartText } from "../../clients/body-text.ts";
 import { kindOf, type ServiceExchange } from "./service-exchanges.ts";
 
 const commandLengthMax = 60;

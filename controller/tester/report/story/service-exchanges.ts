@@ -1,8 +1,8 @@
 /** Joins the commands that nodes sent to backing services with their replies, and folds those that repeat. */
 
-import { countLeading } from "../../../device/lists.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
-import { type BackingMessage, isBackingMessage } from "../../experiment/programs/backing-messages.ts";
+import { countLeading } from "../../../../device/lists.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import { type BackingMessage, isBackingMessage } from "../../../experiment/programs/backing-messages.ts";
 
 /** A message as an explanation shows it. */
 export type ShownFlight = Flight & {

@@ -1,7 +1,7 @@
 /** Finds the keys and values by which messages can be related to a call, whatever the service's protocol is. */
 
-import type { Body } from "../../../device/node/message.ts";
-import type { Call } from "../../check/workloads/calls.ts";
+import type { Body } from "../../../../device/node/message.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
 
 /** A word in more than this share of the requests, such as a route's name, relates nothing. */
 const shareMax = 0.25;

@@ -3,29 +3,14 @@
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { printable } from "../../../device/printable.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
-import { count, grouped, seconds, shortened } from "../../base/words.ts";
+import { count, shortened } from "../../base/words.ts";
 import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { type BackingMessage, isBackingMessage } from "../../experiment/programs/backing-messages.ts";
-import type { ShownFlight } from "./service-exchanges.ts";
 
 /** The content of a message without its ids, shortened: `broadcast message: 17`, or `POST /replicate → 200`. */
 export function bodyText(body: Body, lengthMax: number): string {
   if (isBackingMessage(body)) return backingText(body, lengthMax);
   return shortened(printable(httpText(body) ?? fieldsText(body)), lengthMax);
-}
-
-/** What else there is to say about a message that was not lost, after the separator; empty for most. */
-export function flightRemark({ meant, isRetransmitted }: Flight, separator: string): string {
-  if (meant !== undefined) return `${separator}a lie`;
-  return isRetransmitted === true ? `${separator}sent again by TCP` : "";
-}
-
-/** How often a message was repeated, after the separator; empty for most. */
-export function repeatsText({ atUs, repeats }: ShownFlight, separator: string): string {
-  if (repeats === undefined) return "";
-  const until = seconds(repeats.untilUs) === seconds(atUs) ? "" : `, until ${seconds(repeats.untilUs)}`;
-  return `${separator}${grouped(repeats.times)} times${until}`;
 }
 
 /** `null` unless the message stands for an HTTP request or response. */

@@ -1,11 +1,11 @@
 /** Chooses the commands to backing services that explain some calls. */
 
-import { countLeading } from "../../../device/lists.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
-import type { Call, Judged } from "../../check/workloads/calls.ts";
-import type { NodeFault } from "../plan/faults/kinds.ts";
-import type { RecordedRun } from "../run/result.ts";
-import { spanOf } from "./answers.ts";
+import { countLeading } from "../../../../device/lists.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import type { Call, Judged } from "../../../check/workloads/calls.ts";
+import type { NodeFault } from "../../plan/faults/kinds.ts";
+import type { RecordedRun } from "../../run/result.ts";
+import { spanOf } from "../../verdict/answers.ts";
 import { kindOf, type ServiceExchange, serviceExchangesOf, withRepeatsFolded } from "./service-exchanges.ts";
 import { createRater, type Relevance } from "./service-relevance.ts";
 

@@ -1,12 +1,12 @@
 /** Describes in a few steps how a learner's Raft came to break a property. */
 
-import type { RaftReport } from "../../../device/node/raft-reports.ts";
-import type { ReportEvent } from "../../../sim/nodes/nodes.ts";
-import { count } from "../../base/words.ts";
-import { answerText, commandText } from "../../check/raft/commands.ts";
-import type { RaftViolation } from "../../check/raft/violation.ts";
-import { type Call, endOf } from "../../check/workloads/calls.ts";
-import type { RecordedRun } from "../run/result.ts";
+import type { RaftReport } from "../../../../device/node/raft-reports.ts";
+import type { ReportEvent } from "../../../../sim/nodes/nodes.ts";
+import { count } from "../../../base/words.ts";
+import { answerText, commandText } from "../../../check/raft/commands.ts";
+import type { RaftViolation } from "../../../check/raft/violation.ts";
+import { type Call, endOf } from "../../../check/workloads/calls.ts";
+import type { RecordedRun } from "../../run/result.ts";
 
 /** Something that happened, since the start of the nodes. `report` is the one that the step describes. */
 export type StoryStep = {

@@ -1,9 +1,9 @@
 /** The states of learners' nodes over time. Nodes have roles only if they report them. */
 
-import { reachability } from "../../../hardware/graph.ts";
-import type { Bench } from "../../../hardware/model.ts";
-import type { Flight, NodeEvent } from "../../../sim/nodes/nodes.ts";
-import type { BoardState } from "../../experiment/analysis/chronicle.ts";
+import { reachability } from "../../../../hardware/graph.ts";
+import type { Bench } from "../../../../hardware/model.ts";
+import type { Flight, NodeEvent } from "../../../../sim/nodes/nodes.ts";
+import type { BoardState } from "../../../experiment/analysis/chronicle.ts";
 
 /** A period in which a node's state and term did not change. `toUs` is `null` for the last one. */
 export type NodeSpan = {

@@ -1,10 +1,10 @@
 /** Guesses what the commands to backing services have to do with some calls. No verdict depends on it. */
 
-import { appendTo, countLeading } from "../../../device/lists.ts";
-import type { Flight } from "../../../sim/nodes/nodes.ts";
-import type { Call } from "../../check/workloads/calls.ts";
-import { isClient } from "../clients/clients.ts";
-import { spanOf } from "./answers.ts";
+import { appendTo, countLeading } from "../../../../device/lists.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+import { isClient } from "../../clients/clients.ts";
+import { spanOf } from "../../verdict/answers.ts";
 import { rareWordsOf, wordsOf } from "./rare-words.ts";
 import type { ServiceExchange } from "./service-exchanges.ts";
 

@@ -1,6 +1,6 @@
 /** Chooses what to show of the traffic on simulated sockets, to explain a client's call. */
 
-import type { Flight } from "../../../sim/nodes/nodes.ts";
+import type { Flight } from "../../../../sim/nodes/nodes.ts";
 
 /** The time in which a node worked on a request. */
 export type Exchange = { readonly node: string; readonly fromUs: number; readonly toUs: number };
@@ -8,11 +8,6 @@ export type Exchange = { readonly node: string; readonly fromUs: number; readonl
 /** A node that answers first may still have to connect before it sends. */
 const afterwardsUs = 5_000;
 const shownMax = { perExchange: 6, inAll: 24 };
-
-/** Whether a message stands for bytes on a simulated socket. */
-export function isOfSocket({ checksum }: Flight): boolean {
-  return checksum !== undefined;
-}
 
 /** The messages that these nodes sent and got meanwhile. Where there are too many, the lost ones come first. */
 export function trafficDuring(exchanges: readonly Exchange[], flights: readonly Flight[]): readonly Flight[] {

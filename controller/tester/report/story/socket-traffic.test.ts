@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { isOfSocket, trafficDuring } from "./socket-traffic.ts";
+import { isOfSocket } from "../../world/sockets/payload.ts";
+import { trafficDuring } from "./socket-traffic.ts";
 
 const flight = (atUs, by = "n1", dest = "n2", lost = null) => ({ atUs, by, message: { dest }, lost });
 const exchange = { node: "n1", fromUs: 100, toUs: 200 };
