@@ -10,14 +10,15 @@ import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { hasBackingLinks } from "../../experiment/programs/backing.ts";
 import { underVoltageCaveats } from "../../experiment/report/caveats.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
+import { clientLimitIn } from "../clients/http/client-limits.ts";
 import { findUnready } from "../clients/readiness.ts";
 import type { RunSettings } from "../plan/settings.ts";
-import { voiding } from "../programs/doubt.ts";
+import { type Doubt, voiding } from "../programs/doubt.ts";
 import { NodeFailure } from "../programs/failures.ts";
 import { type Guarding, RunGuard, strongestGuarding } from "../programs/guard/run-guard.ts";
 import type { JournalWriter, RunTools } from "../run/execute.ts";
 import { watchMachine } from "../run/machine-watch.ts";
-import type { RecordedRun } from "../run/result.ts";
+import { type RecordedRun, withDoubts } from "../run/result.ts";
 import { BoardBacking } from "./board-backing.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
@@ -110,6 +111,9 @@ class BoardRun {
   /** The last time at which a node was not connected. */
   #disturbedUs = 0;
   #lagUs = 0;
+  /** How many events were searched for `#foundLimit`. */
+  #examined = 0;
+  #foundLimit: Doubt | null = null;
   #journal: JournalWriter | undefined;
   /** All calls that began before this time are known. It stops before the final requests, which count only as a whole. */
   #knownUs = 0;
@@ -181,8 +185,9 @@ class BoardRun {
       await this.#work().catch((error: unknown) => error instanceof Stopped || this.#fail(error));
       const interrupted = this.#tools.watcher.isInterrupted();
       await this.#collect();
+      const limit = this.#clientLimit;
       this.#store(Number.POSITIVE_INFINITY);
-      return this.#result(interrupted);
+      return withDoubts(this.#result(interrupted), limit);
     } finally {
       this.#phase = "over";
       clearInterval(ticker);
@@ -314,6 +319,15 @@ class BoardRun {
     this.#store(this.#knownUs);
   }
 
+  /** The first response that the clients could not read, which ends the run. */
+  get #clientLimit(): Doubt | null {
+    if (this.#settings.workload.http === undefined) return null;
+    const { events } = this.#recording;
+    for (const event of events.slice(this.#examined)) this.#foundLimit ??= clientLimitIn(event);
+    this.#examined = events.length;
+    return this.#foundLimit;
+  }
+
   #store(untilUs: number): void {
     const { load, clients, queue } = this.#clients;
     const calls = load.calls.concat(clients.openCalls);
@@ -342,7 +356,7 @@ class BoardRun {
   }
 
   #mustStop(): boolean {
-    return this.#error !== null || this.#tools.watcher.isInterrupted();
+    return this.#error !== null || this.#clientLimit !== null || this.#tools.watcher.isInterrupted();
   }
 
   #fail(error: unknown): void {

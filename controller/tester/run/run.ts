@@ -9,6 +9,7 @@ import type { BegunTurn, StartNode } from "../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
 import { Clients } from "../clients/clients.ts";
+import { clientLimitIn } from "../clients/http/client-limits.ts";
 import { Load } from "../clients/load.ts";
 import { awaitReadiness, findUnready, type ReadinessParts } from "../clients/readiness.ts";
 import { findHub } from "../plan/faults/hub.ts";
@@ -16,6 +17,7 @@ import type { NodeFault } from "../plan/faults/kinds.ts";
 import { drawnKinds } from "../plan/faults/nemesis.ts";
 import { clientNodesOf, hasStableDelays, type RunSettings } from "../plan/settings.ts";
 import type { Bypass } from "../programs/bypass.ts";
+import type { Doubt } from "../programs/doubt.ts";
 import { NodeFailure, OutsideWorld, Runaway, silence, unknownReceiver } from "../programs/failures.ts";
 import type { Lag } from "../programs/host-listener.ts";
 import { BackingLinks } from "../world/backing/links.ts";
@@ -68,6 +70,8 @@ export class Run {
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;
+  /** The trouble that has ended the run; `null` without any. */
+  #doubt: Doubt | null = null;
   /** For each node, the client that sends the workload's setup or readiness request after each start. */
   readonly #preparerOf = new Map<string, string>();
   /** By node: identifies the wait for its readiness. Replaced when it listens, and removed when it starts. */
@@ -218,19 +222,24 @@ export class Run {
   /** Throws the first error of a program. */
   examine(): void {
     const { world, nodes } = this;
-    if (this.#services?.doubt) {
-      // The open calls may have had an effect on the earlier answers, which still count.
-      this.giveUp();
-      // Ends the run, whose result then has this doubt instead of a failure.
-      throw new NodeFailure(this.#services.doubt.reason);
-    }
+    this.endAt(this.#services?.doubt ?? null);
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
       if (event?.kind === "fails" && !this.#sockets.tolerates(event.error)) throw failureOf(event.node, event.error);
+      if (event !== undefined && this.#settings.workload.http !== undefined) this.endAt(clientLimitIn(event));
       if (event?.kind === "message" && event.lost === "unknown receiver") {
         throw unknownReceiver(event.by, event.message, nodes);
       }
     }
+  }
+
+  /** Ends the run if there is a doubt, which must void it. Its result then has that instead of a failure. @throws {NodeFailure} */
+  endAt(doubt: Doubt | null): void {
+    if (doubt === null) return;
+    this.#doubt = doubt;
+    // The open calls may have had an effect on the earlier answers, which still count.
+    this.giveUp();
+    throw new NodeFailure(doubt.reason);
   }
 
   /** Ends the run early. The open requests are recorded, since they may have had an effect. */
@@ -243,7 +252,7 @@ export class Run {
   result(failure: NodeFailure | null): RecordedRun {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;
-    const doubt = this.#services?.doubt ?? null;
+    const doubt = this.#doubt ?? this.#services?.doubt ?? null;
     return {
       nodes,
       beganAtUs,

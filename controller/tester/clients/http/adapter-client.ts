@@ -4,15 +4,9 @@ import { type IncomingMessage, request as openRequest } from "node:http";
 import { errorCode } from "../../../../device/errors.ts";
 import type { Body } from "../../../../device/node/message.ts";
 import type { HttpRequest } from "../../../check/workloads/http-calls.ts";
-import { headersOf } from "../../world/sockets/http-reader.ts";
-import {
-  encodeRequest,
-  type ResponseHead,
-  refusedAnswer,
-  resetAnswer,
-  responseBytesMax,
-  unreadableAnswer,
-} from "./exchange.ts";
+import { headBytesMax, headersOf } from "../../world/sockets/http-reader.ts";
+import { limitAnswer, otherProtocolAnswer } from "./client-limits.ts";
+import { encodeRequest, malformedAnswer, type ResponseHead, refusedAnswer, resetAnswer } from "./exchange.ts";
 import { OpenResponse } from "./open-response.ts";
 
 /** Where a server listens. `authority` is its address for the header `Host`. */
@@ -40,7 +34,9 @@ export function sendRequest(
   return new Promise((resolve) => {
     let isConnected = false;
     let timer: NodeJS.Timeout | undefined;
-    const outgoing = openRequest({ ...ends, method, path, headers, agent: false, maxHeaderSize: responseBytesMax });
+    const outgoing = openRequest({ ...ends, method, path, headers, agent: false, maxHeaderSize: headBytesMax });
+    // Node would drop the others without an error.
+    outgoing.maxHeadersCount = 0;
     const end = (answer: Body): void => {
       clearTimeout(timer);
       resolve(answer);
@@ -55,7 +51,7 @@ export function sendRequest(
     outgoing.on("error", fail);
     outgoing.once("upgrade", (_response, socket) => {
       socket.destroy();
-      end(unreadableAnswer);
+      end(malformedAnswer);
     });
     outgoing.once("response", (incoming) => {
       const response = new OpenResponse(request, headOf(incoming));
@@ -91,5 +87,9 @@ function headOf({ statusCode: status = 0, rawHeaders }: IncomingMessage): Respon
 
 /** The codes of Node's HTTP parser begin with `HPE_`. */
 function answerAfter(error: Error): Body {
-  return errorCode(error).startsWith("HPE_") ? unreadableAnswer : resetAnswer;
+  const code = errorCode(error);
+  if (!code.startsWith("HPE_")) return resetAnswer;
+  if (code === "HPE_HEADER_OVERFLOW") return limitAnswer("head");
+  const bytes = "rawPacket" in error && Buffer.isBuffer(error.rawPacket) ? error.rawPacket.toString("latin1") : "";
+  return otherProtocolAnswer(bytes) ?? malformedAnswer;
 }

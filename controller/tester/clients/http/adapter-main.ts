@@ -11,6 +11,7 @@ import { type Endpoint, sendRequest } from "./adapter-client.ts";
 import type { AdapterInit } from "./adapter-init.ts";
 import { startServer } from "./adapter-server.ts";
 import { refusedAnswer } from "./exchange.ts";
+import { TlsCheck } from "./tls-check.ts";
 
 const [addressesText = "[]", ...command] = process.argv.slice(2);
 const addresses: readonly NodeAddress[] = JSON.parse(addressesText);
@@ -19,6 +20,7 @@ const addresses: readonly NodeAddress[] = JSON.parse(addressesText);
 let endpoint: Endpoint | null = null;
 /** Set by `init`. */
 let overdueMs = 0;
+const tls = new TlsCheck();
 
 // The server does not inherit the descriptor.
 delete process.env["ADRIFT_OUTPUT"];
@@ -35,8 +37,10 @@ async function serve({ src, dest, body }: Message): Promise<void> {
 }
 
 async function answerTo(node: string, body: Body, onNote: (note: Body) => void): Promise<Body> {
-  if (isHttpRequest(body))
-    return endpoint === null ? refusedAnswer : await sendRequest(body, endpoint, { overdueMs, onNote });
+  if (isHttpRequest(body)) {
+    if (endpoint === null) return refusedAnswer;
+    return tls.explain(await sendRequest(body, endpoint, { overdueMs, onNote }), endpoint);
+  }
   if (body.type !== "init") throw new Error(`The adapter got ${stringifyExact(body)}, which is not an HTTP request.`);
   const init: Body & Partial<AdapterInit> = body;
   overdueMs = init.overdueMs ?? 0;

@@ -7,7 +7,8 @@ import { isListening, localAddresses } from "../../programs/local-ports.ts";
 import { ProcessHost } from "../../programs/process/host.ts";
 import { Supervisor } from "../../programs/process/supervisor.ts";
 import { withAdapter } from "./adapter.ts";
-import { refusedAnswer, resetAnswer, responseBytesMax, unreadableAnswer } from "./exchange.ts";
+import { limitAnswer, responseBytesMax } from "./client-limits.ts";
+import { malformedAnswer, refusedAnswer, resetAnswer } from "./exchange.ts";
 
 const source = `
 const held = [];
@@ -19,6 +20,7 @@ const routes = {
   "/half": (request) => request.socket.end("HTTP/1.1 200 OK\\r\\ncontent-length: 9\\r\\n\\r\\nhalf"),
   "/redis": (request) => request.socket.end("-ERR unknown command\\r\\n"),
   "/large": (_, response) => response.end(Buffer.alloc(${responseBytesMax + 1})),
+  "/cookies": (_, response) => response.setHeader("set-cookie", "a".repeat(300_000)).end(),
   "/pair": (_, response) => held.push(response) === 2 && held.forEach((each) => each.end()),
   "/close": (_, response) => (server.close(), setInterval(() => {}, 1000), response.end()),
   "/throw": () => { throw new RangeError("broken"); },
@@ -75,7 +77,8 @@ test("a response becomes an answer, and a broken one an error with an unknown ou
     expect(await ask("/echo", request)).toEqual({ type: "http", path: "/echo", status: 200, headers, ...request });
     expect((await ask("/login"))["headers"]).toEqual({ "set-cookie": ["a=1, 2", "b=3"], etag: "1, 2" });
     expect([await ask("/reset"), await ask("/half")]).toEqual([resetAnswer, resetAnswer]);
-    expect([await ask("/redis"), await ask("/large")]).toEqual([unreadableAnswer, unreadableAnswer]);
+    expect(await ask("/redis")).toEqual(malformedAnswer);
+    expect([await ask("/large"), await ask("/cookies")]).toEqual([limitAnswer("body"), limitAnswer("head")]);
   }));
 
 test("a request does not wait for the one before it", () =>

@@ -18,9 +18,6 @@ export type EncodedRequest = {
 /** The head of a response. */
 export type ResponseHead = Pick<HttpHead, "status" | "headers">;
 
-/** The most bytes that a client accepts as the body of a response. */
-export const responseBytesMax = 4 << 20;
-
 /** The HTTP library sets these, by the moment or the connection, so no model could expect them. */
 const unrecordedHeaders: ReadonlySet<string> = new Set(["connection", "date", "keep-alive", "transfer-encoding"]);
 
@@ -50,7 +47,6 @@ export function encodeRequest({ method, path, body, headers = {} }: HttpRequest,
 
 /** The answer to a client, without `in_reply_to`. */
 export function responseAnswer(request: HttpRequest, head: ResponseHead, content: Uint8Array): Body {
-  if (content.length > 0 && isCompressed(head)) return compressedAnswer;
   return headAnswer(request, head, bodyOf(content, head.headers.get("content-type") ?? ""));
 }
 
@@ -60,7 +56,8 @@ export function headAnswer({ method, path }: HttpRequest, { status, headers }: R
 }
 
 export function isCompressed({ headers }: ResponseHead): boolean {
-  return (headers.get("content-encoding") ?? "identity") !== "identity";
+  const codings = ["content-encoding", "transfer-encoding"].flatMap((name) => headers.get(name)?.split(",") ?? []);
+  return codings.some((coding) => !/^\s*(?:identity|chunked)?\s*$/i.test(coding));
 }
 
 function recordedOf(headers: ResponseHead["headers"]): HttpHeaders {
@@ -99,15 +96,9 @@ export const refusedAnswer: Body = {
 /** The answer if the connection ended before the response was complete. */
 export const resetAnswer: Body = { type: "error", code: errorCodes.crash, text: "connection reset" };
 
-/** The answer if the response is not HTTP/1, or exceeds `responseBytesMax`. */
-export const unreadableAnswer: Body = {
+/** The answer if the response breaks the rules of HTTP/1. */
+export const malformedAnswer: Body = {
   type: "error",
   code: errorCodes.crash,
-  text: `the response is not plain HTTP/1, or has more than ${responseBytesMax >> 20} MiB`,
-};
-
-const compressedAnswer: Body = {
-  type: "error",
-  code: errorCodes.crash,
-  text: "the response is compressed, which the client does not accept",
+  text: "the response is not valid HTTP/1",
 };

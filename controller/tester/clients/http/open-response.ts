@@ -4,14 +4,8 @@ import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import type { HttpRequest, ServerSentEvent } from "../../../check/workloads/http-calls.ts";
 import { patienceUsOf, type RunSettings } from "../../plan/settings.ts";
 import { bytesOf } from "../../world/sockets/payload.ts";
-import {
-  headAnswer,
-  isCompressed,
-  type ResponseHead,
-  responseAnswer,
-  responseBytesMax,
-  unreadableAnswer,
-} from "./exchange.ts";
+import { limitAnswer, responseBytesMax } from "./client-limits.ts";
+import { headAnswer, isCompressed, type ResponseHead, responseAnswer } from "./exchange.ts";
 
 const eventStreamType = /^text\/event-stream\s*(?:;|$)/i;
 /** The other types that exist for streams. */
@@ -37,13 +31,14 @@ export class OpenResponse {
   constructor(request: HttpRequest, head: ResponseHead) {
     this.#request = request;
     this.#head = head;
-    this.#wanted = head.status < 300 && !isCompressed(head) ? request.readEvents : undefined;
+    this.#wanted = head.status < 300 ? request.readEvents : undefined;
   }
 
   /** Takes the next bytes of the body. Returns the answer if the client reads no further. */
   add(content: string): Body | null {
     this.#content += content;
-    if (this.#content.length > responseBytesMax) return unreadableAnswer;
+    if (this.#content.length > responseBytesMax) return limitAnswer("body");
+    if (content !== "" && isCompressed(this.#head)) return limitAnswer("compression");
     return this.#wanted !== undefined && this.#events().length >= this.#wanted
       ? this.#answerWith(this.#events())
       : null;

@@ -5,12 +5,14 @@ import { HttpOutcomes, httpMessageOf } from "../../plan/workloads/http-model.ts"
 import { Machines } from "../../world/sockets/machines.fixture.ts";
 import { bodyText } from "../body-text.ts";
 import { Clients } from "../clients.ts";
-import { encodeRequest, responseBytesMax } from "./exchange.ts";
+import { responseBytesMax } from "./client-limits.ts";
+import { encodeRequest } from "./exchange.ts";
 
 const head = (status, ...headers) => `${[`HTTP/1.1 ${status} Text`, ...headers].join("\r\n")}\r\n\r\n`;
 const whole = (status, body, ...headers) => `${head(status, `Content-Length: ${body.length}`, ...headers)}${body}`;
 const reset = 'info: error  code: 13  text: "connection reset"';
-const unreadable = expect.stringMatching(/^info: .*not plain HTTP\/1/);
+const unreadable = expect.stringMatching(/^info: .*not valid HTTP\/1/);
+const limit = (text) => expect.stringMatching(new RegExp(`^info: .*${text}.*clientLimit`));
 
 /** A client of n2, with a timeout of 5 s. `calls` has the outcome and the answer of each call. */
 function clientOf(machines) {
@@ -21,7 +23,7 @@ function clientOf(machines) {
   const ask = (request = { method: "PUT", path: "/a" }) => {
     const question = { client: "c1", node: "n2", body: httpMessageOf(request), timeoutUs: 5_000_000 };
     clients.ask(question, false, ({ outcome, answer }) => {
-      calls.push(`${outcome}: ${answer && bodyText(answer, 99)}`);
+      calls.push(`${outcome}: ${answer && bodyText(answer, 120)}`);
       answers.push(answer);
     });
     return machines.run();
@@ -50,6 +52,11 @@ test.each([
   ["503", whole(503, ""), null, "info: PUT /a → 503"],
   ["another protocol", "-ERR unknown command\r\n", null, unreadable],
   ["a malformed length", `${head(200, "Content-Length: undefined")}lost`, null, unreadable],
+  ["compressed content", whole(200, "x", "Content-Encoding: br"), null, limit("is compressed")],
+  ["compressed chunks", `${head(200, "Transfer-Encoding: gzip, chunked")}1\r\na\r\n`, null, limit("is compressed")],
+  ["an empty Content-Encoding", whole(200, "1", "Content-Encoding:"), null, 'ok: PUT /a → 200  "1"'],
+  ["the settings of HTTP/2", "\0\0\0\x04\0\0\0\0\0", null, limit("speaks HTTP/2")],
+  ["an alert of TLS", "\x15\x03\x03\0\x02\x02\x50", null, limit("speaks TLS")],
   ["an upgrade", head(101, "Upgrade: websocket"), null, unreadable],
 ])("given a server that sends %s, then the call ends accordingly", (_, response, last, call) => {
   const machines = new Machines().listen();
@@ -160,7 +167,7 @@ test("a client reads 4 MiB and opens the window for them, but reads no more", ()
       .run();
     return { calls, opened: machines.events.n2.reduce((sum, { bytes = 0 }) => sum + bytes, 0) };
   });
-  expect([fitting.calls, excessive.calls]).toEqual([[expect.stringMatching(/^ok/)], [unreadable]]);
+  expect([fitting.calls, excessive.calls]).toEqual([[expect.stringMatching(/^ok/)], [limit("more than 4 MiB")]]);
   expect(fitting.opened).toBeGreaterThan(responseBytesMax - (1 << 20));
 });
 

@@ -8,7 +8,8 @@ import { HttpReader } from "../../world/sockets/http-reader.ts";
 import { dataOf } from "../../world/sockets/payload.ts";
 import type { SocketNetwork } from "../../world/sockets/socket-network.ts";
 import type { TcpEndpoint } from "../../world/sockets/tcp-endpoint.ts";
-import { encodeRequest, refusedAnswer, resetAnswer, unreadableAnswer } from "./exchange.ts";
+import { limitAnswer, otherProtocolAnswer } from "./client-limits.ts";
+import { encodeRequest, malformedAnswer, refusedAnswer, resetAnswer } from "./exchange.ts";
 import { OpenResponse } from "./open-response.ts";
 
 /** A request, and its response so far. */
@@ -136,7 +137,7 @@ class Connection {
     const foreign = this.#reader.read(data, ({ head, isFirst, isLast, content }) => {
       const exchange = this.#exchange;
       if (exchange === null) return this.#close();
-      if (head.status === 101) return this.fail(unreadableAnswer);
+      if (head.status === 101) return this.fail(malformedAnswer);
       // An interim response, such as 103.
       if (head.status < 200) return;
       exchange.response ??= new OpenResponse(exchange.request, head);
@@ -145,7 +146,8 @@ class Connection {
       else if (isLast) this.#complete(!/close/i.test(head.headers.get("connection") ?? ""));
       else if (isFirst) exchange.whenOverdue(() => this.#reportOverdue(exchange));
     });
-    if (foreign !== "") this.fail(unreadableAnswer);
+    if (this.#reader.isHeadTooLong) this.fail(limitAnswer("head"));
+    else if (foreign !== "") this.fail(otherProtocolAnswer(foreign) ?? malformedAnswer);
     this.#endpoint.noteRead(data.length);
   }
 

@@ -1,5 +1,5 @@
 import { expect, test, vi } from "vitest";
-import { refusedAnswer, resetAnswer, unreadableAnswer } from "../../clients/http/exchange.ts";
+import { malformedAnswer, refusedAnswer, resetAnswer } from "../../clients/http/exchange.ts";
 import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
 
 const request = httpMessageOf({ method: "PUT", path: "/keys/1" });
@@ -10,7 +10,7 @@ test("by default a response below 500 is an answer, a refusal has failed, and al
   const of = (...answers) => new Set(answers.map((answer) => outcomes.outcomeOf(request, answer)));
   expect(of(response(200), response(307), response(499))).toEqual(new Set(["ok"]));
   expect(of(refusedAnswer)).toEqual(new Set(["fail"]));
-  expect(of(null, resetAnswer, unreadableAnswer, response(500), response(503))).toEqual(new Set(["info"]));
+  expect(of(null, resetAnswer, malformedAnswer, response(500), response(503))).toEqual(new Set(["info"]));
 });
 
 test("outcomeOf gets each ending but a refusal", () => {

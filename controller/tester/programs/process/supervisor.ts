@@ -208,7 +208,8 @@ export class Supervisor {
     if (lines.length > 0) this.#lineBreakLimit = null;
     if (this.#rest !== "") this.#lineBreakLimit ??= new TimeLimit(forLineBreak);
     for (const line of lines) for (const message of messagesIn(line)) if (!this.#isOver) this.#listener.onLine(message);
-    if (this.#rest.length > lineLengthMax) {
+    // The adapter limits its responses itself, and their JSON may be six times as long.
+    if (this.#rest.length > lineLengthMax && this.#command.isAdapter !== true) {
       const text = `${this.#name} printed ${lineLengthMax >> 20} MiB without a line end. Each message must be one line.`;
       this.#fail(new NodeFailure(text));
     }

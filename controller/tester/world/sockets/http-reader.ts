@@ -23,7 +23,8 @@ type Expected =
   | { readonly kind: "content" | "chunk"; bytes: number }
   | { readonly kind: "chunk size" | "chunk end" | "trailer" | "nothing" };
 
-const headBytesMax = 256 << 10;
+/** The longest head that is read. */
+export const headBytesMax = 256 << 10;
 const startLines = {
   requests: /^(?<method>[A-Z-]+) (?<target>\S+) HTTP\/1\.\d\r$/,
   responses: /^HTTP\/1\.\d (?<status>\d{3})(?: [^\r]*)?\r$/,
@@ -31,6 +32,8 @@ const startLines = {
 
 /** Reads requests or responses, until the bytes turn out to be something else. */
 export class HttpReader {
+  /** Whether it has given up a message only for the length of its head. Never reset. */
+  isHeadTooLong = false;
   readonly #kind: keyof typeof startLines;
   readonly #methodOfRequest: () => string | undefined;
   #buffer = "";
@@ -76,6 +79,7 @@ export class HttpReader {
     const start = lineEnd === -1 ? null : startLines[this.#kind].exec(buffer.slice(0, lineEnd));
     const end = buffer.indexOf("\r\n\r\n");
     const isTooLong = (end === -1 ? buffer.length : end + 4) > headBytesMax;
+    this.isHeadTooLong = isTooLong && start !== null;
     this.#isForeign = isTooLong || (lineEnd === -1 ? !this.#mayBecomeStartLine(buffer) : start === null);
     if (this.#isForeign || start === null || end === -1) return null;
     const headers = headersOf(buffer.slice(0, end).split("\r\n").slice(1));
