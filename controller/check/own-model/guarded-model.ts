@@ -14,13 +14,27 @@ export type KeyedState<State> = Held<State> & { readonly key: string };
 
 const functionNames = ["step", "partition", "stateKey", "describe"];
 
-/** @throws ModelError unless the value has the fields of a model. A misspelt `partition` would change the verdict. */
-export function requireModel(model: unknown): asserts model is Model<unknown, unknown> {
+/** All fields that a model may have. */
+export const modelFields: readonly string[] = ["initial", ...functionNames, "grows"];
+
+/**
+ * A misspelt `partition` would change the verdict.
+ *
+ * @param suggest Returns advice for an unknown field, after a space.
+ * @throws ModelError unless the value has the fields of a model
+ */
+export function requireModel(
+  model: unknown,
+  suggest = (_field: string) => "",
+): asserts model is Model<unknown, unknown> {
   const shape = "A model is an object with initial and step, and optionally partition, stateKey, describe and grows.";
-  if (!isPlain(model) || !("initial" in model) || model["step"] === undefined) throw new ModelError(shape);
+  if (!isPlain(model)) throw new ModelError(shape);
+  const unknown = Object.keys(model).find((name) => !modelFields.includes(name) && model[name] !== undefined);
+  if (unknown !== undefined)
+    throw new ModelError(`The model has the field "${excerpt(unknown)}".${suggest(unknown)} ${shape}`);
+  if (!("initial" in model) || model["step"] === undefined) throw new ModelError(shape);
   for (const [name, field] of Object.entries(model)) {
     if (name === "initial" || name === "grows" || field === undefined) continue;
-    if (!functionNames.includes(name)) throw new ModelError(`The model has the field "${excerpt(name)}". ${shape}`);
     if (typeof field !== "function") throw new ModelError(`The model's ${name} must be a function.`);
   }
   if (model["grows"] !== undefined && !isGrowthDeclaration(model["grows"])) {

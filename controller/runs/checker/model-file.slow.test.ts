@@ -83,6 +83,10 @@ it.each([
     ["--model", file("exits.mjs", "export default { initial: 0, step: () => process.exit(0) };")],
     /^exits.mjs ended the check with status 0/,
   ],
+  [
+    ["--model", file("more.mjs", "export default { initial: 0, step: () => [] }; export const partiton = () => 1;")],
+    /^more.mjs: It exports "partiton", which Adrift would ignore. Did you mean "partition"/,
+  ],
   [["--model", "absent.ts"], /^--model: there is no file .*absent.ts/],
   [["--model", register, "--initial-value", "0"], /Leave out --initial-value/],
   [[], /^calls.json is a list of calls, which needs a model of your own/],

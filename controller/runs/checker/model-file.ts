@@ -9,11 +9,11 @@ import { UserError } from "../../base/shell.ts";
 import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
 import type { AnyHistory } from "../../check/history/formats.ts";
 import { type CheckClock, checkLimits } from "../../check/linearizability/budget.ts";
-import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { type Call, ModelError } from "../../check/own-model/model.ts";
 import { findMisfit } from "../../check/workloads/model-misfit.ts";
-import { loadDefaultExport } from "../../tester/programs/modules/load-model.ts";
+import { loadExports } from "../../tester/programs/modules/load-model.ts";
 import type { Job } from "./checker.ts";
+import { modelIn } from "./model-exports.ts";
 
 /** Judges a history. `requests`: its calls, if `adrift test` made them. A model that does not fit those proves nothing. */
 export type JudgeEvents = (read: AnyHistory, requests?: readonly Call<Body>[]) => AnyVerdict;
@@ -33,10 +33,10 @@ export async function loadModelFile(
   nowMs: CheckClock,
 ): Promise<JudgeEvents> {
   const name = basename(path);
-  const model = await loadDefaultExport(path, name);
+  const exported = await loadExports(path, name);
   return (read, requests) =>
     runModel(name, checkTimeoutMs(question.timeLimitMs), () => {
-      requireModel(model);
+      const model = modelIn(exported);
       const judged = judgeAny(read, historyName, question, nowMs, model);
       if (requests === undefined || judged.verdict !== "invalid") return judged;
       const suspects = new Set(judged.operations.map((call) => objectOr(call)["input"]));

@@ -102,6 +102,10 @@ test.each([
   ["must not call process.exit", model + generating("process.exit(1)")],
   ["generate, with 6 ended calls, threw", model + generating('{ type: "add", amount: calls[5]?.no.field ?? 1 }')],
   ['Did you mean "finalReads"', `${model}${generate}export const finalRead = () => [];`],
+  ['"invariant", which Adrift would ignore', `${model}${generate}export const invariant = () => false;`],
+  ["Make that a field of the default export", `${model}${generate}export const partition = () => 1;`],
+  ["Make that an export of its own", model.replace("initial", "finalReads: () => [], initial") + generate],
+  ['Did you mean "initial"', model.replace("initial", "inital") + generate],
   ['Did you mean "mayWait"', `${model}${generate}export const maywait = () => true;`],
   ["export function mayWait", `${model}${generate}export const mayWait = ["add"];`],
   ["It must return true or false", `${model}${generate}export const mayWait = () => "add";`],
@@ -124,6 +128,20 @@ test.runIf(inject("isThorough")).each(["for (;;);", "for (const all = []; ; ) al
   },
   60_000,
 );
+
+test.each(["...model", "default: model"])("a model file in CommonJS may have { %s, generate }", async (fields) => {
+  const source = `${model.replace("export default", "const model =")}${generate.replace("export", "")}module.exports = { ${fields}, generate`;
+  const runWith = (more: string) => {
+    writeFileSync(join(folder, "model.cjs"), `${source}${more} };`);
+    writeFileSync(join(folder, "node.mjs"), durable);
+    return run("test --model model.cjs --node-count 1 --time-limit 1 node.mjs");
+  };
+  expect(await runWith("")).toMatchObject({ status: 0 });
+  expect(await runWith(", finalRead: () => []")).toMatchObject({
+    status: 64,
+    err: expect.stringContaining('"finalReads"?'),
+  });
+});
 
 test("what a model file logs goes to standard error", async () => {
   const { out, err } = await runTest(model + generating('console.log("drawing", index)'));

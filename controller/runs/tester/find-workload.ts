@@ -4,10 +4,8 @@ import { existsSync } from "node:fs";
 import { basename, resolve } from "node:path";
 import { isAsyncFunction, isGeneratorFunction } from "node:util/types";
 import type { Body } from "../../../device/node/message.ts";
-import { closest } from "../../../hardware/suggestion.ts";
 import { type Stream, UserError } from "../../base/shell.ts";
 import { isPlain } from "../../check/own-model/data.ts";
-import { requireModel } from "../../check/own-model/guarded-model.ts";
 import { ModelError } from "../../check/own-model/model.ts";
 import { findNonJson } from "../../check/workloads/model-misfit.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
@@ -22,6 +20,7 @@ import {
 } from "../../tester/plan/workloads/own-model.ts";
 import { defaultDemands, type EndDemands, type Workload } from "../../tester/plan/workloads/workload.ts";
 import { loadModel } from "../../tester/programs/modules/load-model.ts";
+import { modelIn } from "../checker/model-exports.ts";
 import { checkTimeoutMs, runModel } from "../checker/model-file.ts";
 
 /** What the options or an experiment select. `model` is a path, and takes precedence. */
@@ -62,13 +61,11 @@ export async function findWorkload(
 }
 
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
-  const { default: model, generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
-  // A misspelt `finalReads` would hide lost data, and a misspelt `mayWait` would fail a correct lock.
-  refuseMisspelt(exported, ["finalReads", "mayWait", "nodesWithClients"]);
+  const model = modelIn(exported);
+  const { generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');
   if (mayWait !== undefined) requireFunction(mayWait, 'mayWait(request) { return request.type === "lock"; }');
-  requireModel(model);
   requireDuration("timeoutMs", timeoutMs, 1, timeoutMsMax);
   const nodesWithClients = choiceOf(exported["nodesWithClients"]);
   return { model, generate, finalReads, mayWait, nodesWithClients, timeoutMs, demands: demandsOf(exported) };
@@ -84,7 +81,6 @@ function choiceOf(given: unknown): ModelFile["nodesWithClients"] {
 
 function demandsOf(exported: Readonly<Record<string, unknown>>): EndDemands {
   const { recoveryMs, mustRecover, mustAnswer } = { ...defaultDemands, ...exported };
-  refuseMisspelt(exported, Object.keys(defaultDemands));
   requireDuration("recoveryMs", recoveryMs, recoveryMsRange.min, recoveryMsRange.max);
   for (const [name, value] of Object.entries({ mustRecover, mustAnswer })) {
     if (typeof value !== "boolean") throw new ModelError(`${name} must be true or false.`);
@@ -99,7 +95,6 @@ function requireDuration(name: string, value: unknown, min: number, max: number)
 
 function httpExportsOf(exported: Readonly<Record<string, unknown>>): NonNullable<ModelFile["http"]> {
   const { outcomeOf, readinessRequest } = exported;
-  refuseMisspelt(exported, ["outcomeOf", "readinessRequest"]);
   if (outcomeOf !== undefined)
     requireFunction(outcomeOf, 'outcomeOf({ status }) { return status === 503 ? "fail" : undefined; }');
   return {
@@ -116,14 +111,6 @@ function readinessMessageOf(request: unknown): Body {
   const message = httpMessageOf(request);
   if (typeof message === "string") throw new ModelError(`readinessRequest has ${message}.`);
   return { ...message, isReadinessRequest: true };
-}
-
-function refuseMisspelt(exported: Readonly<Record<string, unknown>>, optional: readonly string[]): void {
-  const missing = optional.filter((name) => !(name in exported));
-  for (const name of Object.keys(exported)) {
-    const meant = closest(name, missing);
-    if (meant !== null) throw new ModelError(`It exports "${name}". Did you mean "${meant}"?`);
-  }
 }
 
 function requireFunction(value: unknown, example: string): asserts value is (...given: unknown[]) => unknown {

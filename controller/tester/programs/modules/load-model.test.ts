@@ -5,12 +5,12 @@ import { join } from "node:path";
 import { expect, test } from "vitest";
 import { temporaryFolder } from "../../../../test/folders.fixture.ts";
 import { writeProject } from "../project.fixture.ts";
-import { loadDefaultExport, loadModel } from "./load-model.ts";
+import { loadExports, loadModel } from "./load-model.ts";
 
 /** The default export of `main.ts`. */
 function load(files: { readonly [path: string]: string }, folder = temporaryFolder()): Promise<unknown> {
   writeProject(folder, files);
-  return loadDefaultExport(join(folder, "main.ts"), "main.ts");
+  return loadExports(join(folder, "main.ts"), "main.ts").then((exported) => exported.default);
 }
 
 const counter = "export let count = 0; export const add = (): number => ++count;";

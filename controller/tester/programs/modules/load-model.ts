@@ -20,12 +20,12 @@ type Prepared = { readonly url: string; readonly isCommonJs: boolean };
 /** How often this process has loaded each file. */
 const loads = new Map<string, number>();
 
-/** Runs a file, and returns its default export. @throws {UserError} if it has an error, or no such export */
-export async function loadDefaultExport(path: string, name: string): Promise<unknown> {
-  return (await importFile(await prepare(path, name), name)).default;
+/** Runs a file, and returns its exports. @throws {UserError} if it has an error, or no default export */
+export async function loadExports(path: string, name: string): Promise<Exports> {
+  return importFile(await prepare(path, name), name);
 }
 
-/** Like `loadDefaultExport`, for all exports of a file that must neither spoil this command's output nor set its exit status. */
+/** Like `loadExports`, for a file that must neither spoil this command's output nor set its exit status. */
 export async function loadModel(path: string, name: string, print: (text: string) => void): Promise<LoadedModel> {
   const prepared = await prepare(path, name);
   const confined = confineModel(print);
@@ -57,5 +57,5 @@ async function importFile({ url, isCommonJs }: Prepared, name: string): Promise<
 /** Node finds only some names in CommonJS. A file that a compiler has made of an ES module has its own `default`. */
 function exportsOfCommonJs(all: unknown): Exports {
   const fields = Object(all);
-  return fields.__esModule ? fields : { ...fields, default: all };
+  return fields.__esModule || "default" in fields ? fields : { ...fields, default: all };
 }

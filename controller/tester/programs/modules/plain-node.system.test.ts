@@ -11,7 +11,7 @@ import { Supervisor } from "../process/supervisor.ts";
 import { writeProject } from "../project.fixture.ts";
 import { type FunctionFile, projectOf, withCommand } from "./function-file.ts";
 import { prepareInProcess } from "./in-process.ts";
-import { loadDefaultExport } from "./load-model.ts";
+import { loadExports } from "./load-model.ts";
 import { type TrickyProject, trickyProjects } from "./tricky-modules.fixture.ts";
 
 /** A program that sends the result at its start, and also has it as a field. */
@@ -25,7 +25,7 @@ describe.each(Object.entries(trickyProjects))("%s", (_title, project) => {
     const file = write(project, extension);
 
     expect(await asProcess(file), "as a process").toEqual(expected);
-    expect(resultOf(await loadDefaultExport(file.path, file.name)), "as a model file").toEqual(expected);
+    expect(resultOf((await loadExports(file.path, file.name)).default), "as a model file").toEqual(expected);
 
     const runModules = await prepareInProcess(await projectOf(file));
     expect(runModules !== null, "fits in this process").toBe(project.fitsInProcess);
