@@ -18,11 +18,19 @@ import { withOneIntegerType, withPlainNumbers } from "./plain-numbers.ts";
 const name = "linearizable";
 
 /** Checks that the calls are linearizable. @throws ModelError */
-export function judgeByModel(model: Model<unknown, Body>, calls: readonly Call[], stepsMax?: number): Judged {
+export function judgeByModel(
+  model: Model<unknown, Body>,
+  calls: readonly Call[],
+  stepsMax?: number,
+  nowMs?: () => number,
+): Judged {
   const converted = withOneIntegerType(calls.map(modelCallOf));
   const originals = new Map(converted.map((call, at) => [call, calls[at]]));
   const limits = stepsMax === undefined ? {} : { configurationsMax: stepsMax };
-  const { verdict, reason, diagram, operations, deadEnd } = checkWithDeadEnd(model, converted, { limits });
+  const { verdict, reason, diagram, operations, deadEnd } = checkWithDeadEnd(model, converted, {
+    limits,
+    ...(nowMs && { nowMs }),
+  });
   if (verdict !== "invalid") return { name, verdict, reason, calls: [] };
   const misfit = findMisfit(model, converted, operations);
   if (misfit !== null) return { name, verdict: "unknown", reason: misfit, calls: [], diagram };

@@ -5,6 +5,7 @@ import { createContext, Script } from "node:vm";
 import { stackOf } from "../../../device/errors.ts";
 import { objectOr } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/message.ts";
+import { cpuMs, hasUsedUp, starvation, timeoutsFor } from "../../base/cpu-time.ts";
 import { UserError } from "../../base/shell.ts";
 import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
 import type { AnyHistory } from "../../check/history/formats.ts";
@@ -20,7 +21,6 @@ export type JudgeEvents = (read: AnyHistory, requests?: readonly Call<Body>[]) =
 
 /** Time beside the search, for the largest history on a busy machine. */
 const graceMs = 60_000;
-const timerMsMax = 2 ** 31 - 1;
 
 /** Only a script can have a timeout. A test runs this one for each request. */
 const script = new Script("run()");
@@ -51,21 +51,32 @@ export async function loadModelFile(
 
 /** When a check with this time limit counts as endless. Equal times may need a second search. */
 export function checkTimeoutMs(timeLimitMs = checkLimits.durationMsMax): number {
-  return Math.min(2 * timeLimitMs + graceMs, timerMsMax);
+  return 2 * timeLimitMs + graceMs;
 }
 
-/** Runs code of the model file `name`. @throws UserError for a `ModelError`, and after the timeout */
-export function runModel<Result>(name: string, timeoutMs: number, run: () => Result, task = "the check"): Result {
-  context["run"] = run;
-  try {
-    return script.runInContext(context, { timeout: timeoutMs, displayErrors: false });
-  } catch (error) {
-    // This error belongs to the other context, so it is no instance of `Error`.
-    if (objectOr(error)["code"] === "ERR_SCRIPT_EXECUTION_TIMEOUT") {
-      throw new UserError(`${name}: ${task} has run far past its time limit. Is there an endless loop in the model?`);
+/**
+ * Runs code of the model file `name`, which must be pure: after a pause or on a busy machine, it may start again.
+ *
+ * @throws UserError for a `ModelError`, and after `limitMs` of CPU time
+ */
+export function runModel<Result>(name: string, limitMs: number, run: () => Result, task = "the check"): Result {
+  for (const timeout of timeoutsFor(limitMs)) {
+    const sinceMs = cpuMs();
+    context["run"] = run;
+    try {
+      return script.runInContext(context, { timeout, displayErrors: false });
+    } catch (error) {
+      // This error belongs to the other context, so it is no instance of `Error`.
+      if (objectOr(error)["code"] !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw withPlace(error, name);
+      if (hasUsedUp(limitMs, sinceMs))
+        throw new UserError(`${name}: ${task} has run far past its time limit. Is there an endless loop in the model?`);
     }
-    if (!(error instanceof ModelError)) throw error;
-    const line = stackOf(error.cause).split(`${name}:`)[1]?.match(/^\d+/)?.[0];
-    throw new UserError(`${name}${line === undefined ? "" : `:${line}`}: ${error.message}`);
   }
+  throw starvation(`${task} of ${name}`);
+}
+
+function withPlace(error: unknown, name: string): unknown {
+  if (!(error instanceof ModelError)) return error;
+  const line = stackOf(error.cause).split(`${name}:`)[1]?.match(/^\d+/)?.[0];
+  return new UserError(`${name}${line === undefined ? "" : `:${line}`}: ${error.message}`);
 }

@@ -3,6 +3,7 @@
 import { messageOf } from "../../../../device/errors.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import { createRandom, type Random } from "../../../../device/random.ts";
+import { cpuMs } from "../../../base/cpu-time.ts";
 import { count, listed } from "../../../base/words.ts";
 import { excerpt } from "../../../check/history/history.ts";
 import { timeCalls } from "../../../check/own-model/calls.ts";
@@ -69,7 +70,7 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
       return mayWait;
     },
     start: (random) => startRequests(file, run, random, http),
-    judge: (calls, { checkStepsMax }) => run("check", () => judgeByModel(file.model, calls, checkStepsMax)),
+    judge: (calls, { checkStepsMax }) => run("check", () => judgeByModel(file.model, calls, checkStepsMax, cpuMs)),
   };
 }
 

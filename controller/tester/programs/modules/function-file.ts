@@ -15,7 +15,7 @@ import {
 import type { Hosting } from "../../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
-import { UserError } from "../../../base/shell.ts";
+import { NoVerdict, UserError } from "../../../base/shell.ts";
 import type { ProgramCommand } from "../command.ts";
 import { OutsideWorld } from "../failures.ts";
 import { AsyncWatch } from "./async-watch.ts";
@@ -104,6 +104,7 @@ export async function withCommand<Result>(
  */
 async function programOf(runModules: RunModules, name: string, watch: AsyncWatch): Promise<Program> {
   const exported = await withGuard((guard) => guard(() => watch.run(runModules))).catch((error: unknown) => {
+    if (error instanceof NoVerdict) throw error;
     const endless = "its code outside of functions has not ended. Is there an endless loop?";
     const problem = error instanceof Interrupted ? endless : messageOf(error);
     throw new UserError(`${name} cannot be loaded: ${problem}`, { cause: error });

@@ -6,15 +6,14 @@ import { Script } from "node:vm";
 import { Worker } from "node:worker_threads";
 import { platform } from "../../../../device/board/platform.ts";
 import { errorCode } from "../../../../device/errors.ts";
+import { cpuMs, hasUsedUp, Starved, starvation, timeoutsFor } from "../../../base/cpu-time.ts";
 import { UserError } from "../../../base/shell.ts";
 
 const entry = Symbol.for("adrift.guarded");
 const script = new Script('globalThis[Symbol.for("adrift.guarded")]()');
 
-/** Code counts as endless if it has used this much CPU time when its timeout ends. */
-const computingMsMin = 5_000;
-const timeoutsMs = [10_000, 20_000];
-const lastTimeoutMs = 40_000;
+/** Code counts as endless after this much CPU time. */
+const limitMs = 10_000;
 /** The most callbacks of promises in a row, without a turn of the event loop. */
 const callbacksMax = 5_000_000;
 /** How much memory one call may take, as in the labs. Node.js ends the process at an array of twice that size. */
@@ -40,26 +39,19 @@ export class Interrupted extends Error {
   }
 }
 
-/** The timeout has passed, but the machine gave the code too little of that time. */
-class Starved extends Error {}
-
-/**
- * Runs work that calls a learner's code through a guard. Node.js interrupts code only by the clock, and cannot resume it. So
- * if the machine was too busy, the work starts again with more time.
- */
+/** Runs work that calls a learner's code through a guard. After a pause or on a busy machine, it may start again. */
 export async function withGuard<Result>(work: (guard: Guard) => Result | Promise<Result>): Promise<Result> {
   await startMemoryGuard();
   const stopWatching = watchPromises();
   try {
-    for (const timeoutMs of timeoutsMs) {
+    for (const timeoutMs of timeoutsFor(limitMs)) {
       try {
-        return await work((action) => guarded(action, timeoutMs, computingMsMin));
+        return await work((action) => guarded(action, timeoutMs));
       } catch (error) {
         if (!(error instanceof Starved)) throw error;
       }
     }
-    // Code that blocks, as on reading standard input, never gets enough CPU time.
-    return await work((action) => guarded(action, lastTimeoutMs, 0));
+    throw starvation("a turn of the program");
   } finally {
     stopWatching();
   }
@@ -93,8 +85,8 @@ function watchPromises(): () => void {
   return () => setImmediate(stop);
 }
 
-function guarded<Result>(action: () => Result, timeoutMs: number, dueMs: number): Result {
-  const before = process.cpuUsage();
+function guarded<Result>(action: () => Result, timeoutMs: number): Result {
+  const sinceMs = cpuMs();
   Reflect.set(globalThis, entry, action);
   calls += 1;
   Atomics.store(call, 0, calls);
@@ -106,8 +98,7 @@ function guarded<Result>(action: () => Result, timeoutMs: number, dueMs: number)
       throw new Interrupted(Atomics.load(stopped, 0) === calls ? `taken ${growthMibMax} MiB of memory` : null);
     }
     if (code !== "ERR_SCRIPT_EXECUTION_TIMEOUT") throw error;
-    const { user, system } = process.cpuUsage(before);
-    throw user + system < dueMs * 1_000 ? new Starved() : new Interrupted(`run for ${timeoutMs / 1_000} s`);
+    throw hasUsedUp(limitMs, sinceMs) ? new Interrupted(`run for ${limitMs / 1_000} s`) : new Starved();
   } finally {
     Atomics.store(call, 0, 0);
   }

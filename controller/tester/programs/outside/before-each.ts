@@ -34,17 +34,18 @@ export async function runBeforeEach(
       output = (output + more).slice(-2 * outputLengthMax);
     });
   }
-  const endMs = performance.now() + limitMs;
-  const checks = setInterval(
-    () => (isInterrupted() || performance.now() > endMs) && platform.killGroup(child),
-    checkEveryMs,
-  );
+  // Counts intervals, since the rest of a late one was a stall of this machine.
+  let waitedMs = 0;
+  const checks = setInterval(() => {
+    waitedMs += checkEveryMs;
+    if (isInterrupted() || waitedMs > limitMs) platform.killGroup(child);
+  }, checkEveryMs);
   if (child.pid !== undefined) cleanup.watch(child.pid);
   const closed = new Promise((resolve) => child.once("close", resolve));
   const problem = await once(child, "exit").then(
     ([status, signal]) => {
       if (status === 0) return null;
-      if (performance.now() > endMs)
+      if (waitedMs > limitMs)
         return `has not ended within ${limitMs / 1_000} s. Does it wait for a lock, or for a password?`;
       return signal === null ? `has failed with the exit status ${status}.` : `was ended by the signal ${signal}.`;
     },

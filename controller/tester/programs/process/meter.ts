@@ -43,6 +43,23 @@ export class ProcessMeter {
   }
 }
 
+/** Measures how long this thread has had no CPU, for a timer that calls `read`. */
+export class AbsenceMeter {
+  #readMs = performance.now();
+  #waitUs = ownWaitUs();
+
+  /** Since the last reading: the wait for a CPU, or the timer's delay if that is more, as after Ctrl-Z. */
+  read(intervalMs: number): number {
+    const [lastMs, lastUs] = [this.#readMs, this.#waitUs];
+    [this.#readMs, this.#waitUs] = [performance.now(), ownWaitUs()];
+    return Math.max(this.#waitUs - lastUs, (this.#readMs - lastMs - intervalMs) * 1_000);
+  }
+}
+
+function ownWaitUs(): number {
+  return (numbersIn("/proc/thread-self/schedstat")[1] ?? 0) / 1_000;
+}
+
 /** A process and its descendants. */
 export function familyOf(first: number): readonly number[] {
   return [...new Set(Array.from(threadsOf(first).values(), ({ pid }) => pid))];

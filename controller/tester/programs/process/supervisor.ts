@@ -19,7 +19,7 @@ import { goHeadline, goReportLines, readGoReport } from "../go-report.ts";
 import { messageDescriptor } from "../modules/compiled.ts";
 import { markVariable, processesOf } from "./daemons.ts";
 import { messagesIn, missingLineBreak } from "./line-break.ts";
-import { childOf, familyOf, ProcessMeter } from "./meter.ts";
+import { AbsenceMeter, childOf, familyOf, ProcessMeter } from "./meter.ts";
 import { splitOutput } from "./shared-output.ts";
 import { type Allowance, checkEveryMs, type Overrun, TimeLimit } from "./time-limit.ts";
 import { whyNotStarted } from "./wrapper.ts";
@@ -70,7 +70,7 @@ export class Supervisor {
   readonly #cleanup: Pick<CleanupProcess, "watch" | "forget">;
   readonly #checks: NodeJS.Timeout;
   /** `null` unless a time limit has run at the last check. */
-  #meter: ProcessMeter | null = null;
+  #meters: { readonly program: ProcessMeter; readonly own: AbsenceMeter } | null = null;
   /** The limit of `setLimit`. */
   #work: { readonly limit: TimeLimit; explain(overrun: Overrun): NodeFailure } | null = null;
   #rest = "";
@@ -217,14 +217,16 @@ export class Supervisor {
 
   #checkTime(): void {
     const { pid } = this.#child;
-    const meter = this.#meter;
+    const meters = this.#meters;
     const isLimited = pid !== undefined && !this.isHeldUp && (this.#work !== null || this.#lineBreakLimit !== null);
-    this.#meter = isLimited ? (meter ?? new ProcessMeter(pid, this.#wrappers)) : null;
-    if (!isLimited || meter === null) return;
-    const usage = meter.read();
-    const unended = this.#lineBreakLimit?.check(usage) ? missingLineBreak(this.#name, this.#rest) : null;
+    this.#meters = isLimited
+      ? (meters ?? { program: new ProcessMeter(pid, this.#wrappers), own: new AbsenceMeter() })
+      : null;
+    if (!isLimited || meters === null) return;
+    const [usage, absentUs] = [meters.program.read(), meters.own.read(checkEveryMs)];
+    const unended = this.#lineBreakLimit?.check(usage, absentUs) ? missingLineBreak(this.#name, this.#rest) : null;
     if (unended !== null) this.#fail(new NodeFailure(unended));
-    const overrun = this.#work?.limit.check(usage);
+    const overrun = this.#work?.limit.check(usage, absentUs);
     if (overrun && this.#work !== null) this.#fail(this.#work.explain(overrun));
   }
 

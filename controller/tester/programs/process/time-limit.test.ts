@@ -31,6 +31,11 @@ test("a wait for a processor does not count, also if it is reported late", () =>
   expect(endOf((check) => usageOf(check % 10 === 0 ? { own: 1, starved: 9 } : {}))).toEqual(["computing", 100]);
 });
 
+test("a program is not late while this process, for which it may wait, has no processor", () => {
+  const limit = new TimeLimit(forStart);
+  expect(Array.from({ length: 100 }, () => limit.check(usageOf({}), 60_000_000)).filter(Boolean)).toEqual([]);
+});
+
 test("where the usage is unknown, a program has the longest time", () => {
   expect(endOf(() => null)).toEqual(["working", 30]);
 });

@@ -37,15 +37,16 @@ export class TimeLimit {
    * Counts one interval, however late the call is: the rest was a stall. Returns `null` while there is time left.
    *
    * @param usage Since the last call. Where it is unknown, the program counts as working.
+   * @param absentUs How long this process had no CPU meanwhile. The program may have waited for it, as for a file operation.
    */
-  check(usage: Usage | null): Overrun | null {
+  check(usage: Usage | null, absentUs = 0): Overrun | null {
     const intervalUs = checkEveryMs * 1_000;
     const { runUs, ownRunUs, waitUs } = usage ?? { runUs: intervalUs, ownRunUs: 0, waitUs: 0 };
     const spentUs = this.#spentUs;
     spentUs.computing += Math.min(intervalUs, ownRunUs);
     spentUs.working += Math.min(intervalUs, runUs);
     // Linux reports a wait for a CPU only at its end, so it may take back earlier intervals.
-    spentUs.waiting = Math.max(0, spentUs.waiting + intervalUs - runUs - waitUs);
+    spentUs.waiting = Math.max(0, spentUs.waiting + intervalUs - runUs - waitUs - Math.min(intervalUs, absentUs));
     const activity = activities.find((each) => spentUs[each] >= this.#allowance[each] * 1_000_000);
     return activity === undefined ? null : { activity, seconds: this.#allowance[activity] };
   }
