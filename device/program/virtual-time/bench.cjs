@@ -77,7 +77,17 @@ function requestRealTime(activity) {
 }
 
 /**
- * The same, for a socket that is not simulated.
+ * The same, but blocks until then, so that the activity does not begin without the guards of real time.
+ *
+ * @param {string} activity
+ */
+function awaitRealTime(activity) {
+  requestRealTime(activity);
+  for (;;) readLine();
+}
+
+/**
+ * Like `requestRealTime`, for a socket that is not simulated.
  *
  * @param {string} [how] Continues "the program uses the network".
  */
@@ -174,6 +184,7 @@ function blocking(transfer) {
 
 module.exports = {
   ask,
+  awaitRealTime,
   awaitStart,
   clockSkewMs,
   holdsLine,

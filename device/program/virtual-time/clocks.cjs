@@ -2,10 +2,11 @@
 /** Clocks that show virtual time. */
 
 const { agenda } = require("./agenda.cjs");
+const { whenLoaded } = require("./api/loading.cjs");
 const { clockSkewMs, startSkewMs } = require("./bench.cjs");
 const { defined } = require("./defined.cjs");
-const { intercept } = require("./intercept.cjs");
-const { readClock } = require("./turns.cjs");
+const { intercept, replaceLazily } = require("./intercept.cjs");
+const { readClock, virtualMsAt } = require("./turns.cjs");
 
 /** @typedef {[name: string, start?: string | MeasureOptions | undefined, end?: string | undefined]} MeasureArgs */
 /** @typedef {{ start?: unknown, end?: unknown, duration?: unknown }} MeasureOptions */
@@ -24,15 +25,65 @@ function peekDateMs() {
   return epochMs + agenda.nowMs + clockSkewMs();
 }
 
-/** Replaces the clocks of `Date`, `Intl`, `Temporal`, `performance`, `process` and `os`. */
+/** Replaces the clocks of the language, and of `performance`, `Event`, `File`, `process` and `os`. */
 function replaceClocks() {
-  replaceDate();
-  replaceDateFormats();
-  if (globalThis.Temporal !== undefined) replaceTemporal(globalThis.Temporal);
+  replaceLanguageClocks(globalThis, () => true);
   replacePerformance();
+  replaceEventTimes();
+  const withFileDate = withDefault(2, () => ({ lastModified: dateMs() }));
+  for (const owner of [globalThis, require("node:buffer")]) replaceLazily(owner, "File", withFileDate);
+  const withStartTime = withDefault(1, () => ({ startTime: uptimeMs() }));
+  replaceLazily(globalThis, "PerformanceMark", withStartTime);
+  whenLoaded("perf_hooks", () => replaceLazily(require("node:perf_hooks"), "PerformanceMark", withStartTime));
   intercept(process, "uptime", () => uptimeMs() / 1_000);
   intercept(require("node:os"), "uptime", () => readClock() / 1_000);
   replaceHrtime();
+}
+
+/** @type {(realm: typeof globalThis, isBuiltIn: (name: string) => boolean) => void} Replaces those of `Date`, `Intl` and `Temporal`. */
+function replaceLanguageClocks(realm, isBuiltIn) {
+  if (isBuiltIn("Date")) replaceDate(realm);
+  if (isBuiltIn("Intl")) replaceDateFormats(realm.Intl);
+  if (isBuiltIn("Temporal") && realm.Temporal !== undefined) replaceTemporal(realm.Temporal);
+}
+
+/** Node creates most events itself, so their real times are translated. */
+function replaceEventTimes() {
+  /** @type {() => number} */
+  const realMsOf = defined(Object.getOwnPropertyDescriptor(Event.prototype, "timeStamp")?.get);
+  Object.defineProperty(Event.prototype, "timeStamp", {
+    get() {
+      return virtualMsAt(realMsOf.call(this)) - startMs;
+    },
+  });
+}
+
+/**
+ * Returns a function that replaces a class by one whose constructor has other defaults for its options.
+ *
+ * @param {number} position That of the options among the arguments.
+ * @param {() => Record<string, number>} defaults
+ * @returns {(Class: unknown) => unknown} Gives the same result for each name of the class.
+ */
+function withDefault(position, defaults) {
+  /** @type {unknown} */
+  let replacement;
+  /** @type {ProxyHandler<CallableFunction>} */
+  const handler = {
+    construct(Class, args, target) {
+      const given = args[position] ?? {};
+      if (args.length < position || typeof given !== "object") return Reflect.construct(Class, args, target);
+      const missing = Object.entries(defaults()).filter(([name]) => given[name] === undefined);
+      const options = { __proto__: given, ...Object.fromEntries(missing) };
+      return Reflect.construct(Class, [...args.slice(0, position), options], target);
+    },
+  };
+  return (Class) => {
+    if (typeof Class !== "function") return Class;
+    replacement ??= new Proxy(Class, handler);
+    Class.prototype.constructor = replacement;
+    return replacement;
+  };
 }
 
 /** Each read adds a nanosecond, because programs rely on getting distinct values. */
@@ -51,17 +102,18 @@ function replaceHrtime() {
   });
 }
 
-function replaceDate() {
-  intercept(Date, "now", dateMs);
-  globalThis.Date = new Proxy(Date, {
+/** @param {typeof globalThis} realm */
+function replaceDate(realm) {
+  intercept(realm.Date, "now", dateMs);
+  realm.Date = new Proxy(realm.Date, {
     apply: (original) => new original(dateMs()).toString(),
     construct: (original, args, target) => Reflect.construct(original, args.length === 0 ? [dateMs()] : args, target),
   });
-  Date.prototype.constructor = Date;
+  realm.Date.prototype.constructor = realm.Date;
 }
 
-function replaceDateFormats() {
-  const { prototype } = Intl.DateTimeFormat;
+/** @param {typeof Intl} intl */
+function replaceDateFormats({ DateTimeFormat: { prototype } }) {
   /** @type {() => Intl.DateTimeFormat["format"]} */
   const formatOf = defined(Object.getOwnPropertyDescriptor(prototype, "format")?.get);
   Object.defineProperty(prototype, "format", {
@@ -95,4 +147,4 @@ function replacePerformance() {
   });
 }
 
-module.exports = { peekDateMs, replaceClocks };
+module.exports = { peekDateMs, replaceClocks, replaceLanguageClocks, uptimeMs };

@@ -31,6 +31,24 @@ function intercept(owner, name, handle) {
 }
 
 /**
+ * Replaces a property's value. If it has a getter, that happens at each read, because the first may load a module.
+ *
+ * @type {(owner: object, name: string, replace: (value: unknown) => unknown) => void}
+ */
+function replaceLazily(owner, name, replace) {
+  const { get, value } = Object.getOwnPropertyDescriptor(owner, name) ?? {};
+  if (get === undefined) return void Reflect.defineProperty(owner, name, { value: replace(value) });
+  const read = () => {
+    const replacement = replace(get.call(owner));
+    // Most of Node's getters put the plain value in their own place.
+    if (Object.getOwnPropertyDescriptor(owner, name)?.get !== read)
+      Reflect.defineProperty(owner, name, { value: replacement });
+    return replacement;
+  };
+  Reflect.defineProperty(owner, name, { get: read });
+}
+
+/**
  * Runs synchronous work of the preload itself, whose calls no part of the preload may take for the program's.
  *
  * @template Result
@@ -123,4 +141,13 @@ function callerFile(skipped) {
   return files.find((file) => !file.startsWith(__dirname) && !skipped?.test(file)) ?? "";
 }
 
-module.exports = { afterSuccess, callerFile, intercept, isCalledByLoader, nativeBinding, unseen, withoutWarnings };
+module.exports = {
+  afterSuccess,
+  callerFile,
+  intercept,
+  isCalledByLoader,
+  nativeBinding,
+  replaceLazily,
+  unseen,
+  withoutWarnings,
+};

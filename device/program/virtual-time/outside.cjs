@@ -4,7 +4,6 @@
 const { AsyncResource, asyncWrapProviders, createHook } = require("node:async_hooks");
 const { readFileSync } = require("node:fs");
 const { basename } = require("node:path");
-const threads = require("node:worker_threads");
 const { requestRealNetwork, requestRealTime, send } = require("./bench.cjs");
 const { intercept, isCalledByLoader } = require("./intercept.cjs");
 
@@ -32,7 +31,7 @@ let checkedMs = realNowMs();
 let waitedMs = null;
 
 /**
- * Watches for worker threads, waits for them, resources in the background, and native add-ons.
+ * Watches for resources in the background, and native add-ons.
  *
  * @param {boolean} hasNetwork Whether sockets are simulated.
  */
@@ -43,16 +42,6 @@ function watchOutside(hasNetwork) {
     requestsByResource.unshift([/TCP|UDP|GetAddrInfo|QueryReq|HTTP/i, requestRealNetwork]);
     resources.push(require("node:dgram").Socket, require("node:net").Server, require("node:net").Socket);
   }
-  threads.Worker = new Proxy(threads.Worker, {
-    construct(...args) {
-      if (!isCalledByLoader()) requestRealTime("starts a worker thread");
-      return Reflect.construct(...args);
-    },
-  });
-  intercept(Atomics, "waitAsync", (wait, args) => {
-    if (!isCalledByLoader()) requestRealTime("uses Atomics.waitAsync");
-    return wait(...args);
-  });
   for (const { prototype } of resources) {
     intercept(prototype, "unref", (unref) => {
       // Afterwards, Node no longer lists this resource.

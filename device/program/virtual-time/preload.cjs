@@ -117,5 +117,8 @@ function install() {
   require("./files.cjs").delayFiles();
   require("./thread-pool.cjs").delayThreadPool();
   require("./sqlite.cjs").adaptSqlite();
+  require("./load.cjs").replaceLoad();
+  require("./contexts.cjs").adaptContexts();
+  require("./api/traps.cjs").trapApi();
   syncBuiltinESMExports();
 }

@@ -10,8 +10,12 @@ import { prelude, scenarios } from "./scenarios.fixture.ts";
 
 const preload = fileURLToPath(new URL("preload.cjs", import.meta.url));
 
+/** Those of the latest program. */
+let caveats: string[] = [];
+
 /** Runs the body of an asynchronous function, in real time if there is no seed. Returns its result, or the obstacle. */
 async function resultOf(source: string, seed?: number, startMs = 0, variables = {}): Promise<unknown> {
+  caveats = [];
   const cwd = realpathSync(temporaryFolder());
   const print = `console.log(JSON.stringify({ body: { result: await (async () => { ${source} })() } }));`;
   writeFileSync(join(cwd, "program.mjs"), prelude + print);
@@ -20,7 +24,11 @@ async function resultOf(source: string, seed?: number, startMs = 0, variables = 
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
-    const { result, obstacle, wake = startMs } = JSON.parse(line.replace("\0adrift\0", "")).body;
+    const { result, obstacle, caveat, wake = startMs } = JSON.parse(line.replace("\0adrift\0", "")).body;
+    if (caveat !== undefined) {
+      caveats.push(caveat);
+      continue;
+    }
     if (result !== undefined || obstacle !== undefined) return result ?? obstacle;
     child.stdin.write(`${JSON.stringify({ src: "bench", dest: "n0", at: wake })}\n`);
   }
@@ -84,6 +92,79 @@ test("after a restart, the uptimes begin anew, and the machine's clocks go on", 
     const machineMs = Number(process.hrtime.bigint() / 1_000_000n);
     return [performance.now(), process.uptime(), performance.mark("a").startTime, machineMs, Date.now() - performance.timeOrigin];`;
   expect(await resultOf(source, 1, 7_000)).toEqual([250, 0.25, 250, 7_250, 250]);
+});
+
+const startOf2030 = Date.UTC(2030, 0, 1);
+
+test("files, events and marks get the node's time", async () => {
+  const source = `await wait(250);
+    const { File: Imported } = await import("node:buffer");
+    const { PerformanceMark: Mark } = await import("node:perf_hooks");
+    const form = new FormData();
+    form.append("part", new Blob([]));
+    const made = [new File([], "a"), new Imported([], "a", { type: "a/b" }), form.get("part"), new File([], "a", { lastModified: 5 })];
+    const [event, signal] = [new CustomEvent("a"), AbortSignal.timeout(10)];
+    const [[abort]] = await Promise.all([once(signal, "abort"), wait(100)]);
+    return [...made.map((file) => file.lastModified), event.timeStamp, abort.timeStamp, new Mark("a").startTime];`;
+  const made = startOf2030 + 7_250;
+  expect(await resultOf(source, 1, 7_000)).toEqual([made, made, made, 5, 250, 260, 350]);
+});
+
+test.each([
+  "vm.runInNewContext(code)",
+  "new vm.Script(code).runInNewContext({ Date })",
+  "vm.runInContext(code, vm.createContext(vm.constants.DONT_CONTEXTIFY))",
+  'vm.compileFunction("return " + code, [], { parsingContext: vm.createContext() })()',
+])("the context of `%s` has the node's clock and seed", async (run) => {
+  const source = `const vm = await import("node:vm");
+    const code = "[Date.now(), +new Date(), Temporal.Now.instant().epochMilliseconds, Intl.DateTimeFormat('en', { timeZone: 'UTC' }).format(), Math.random()]";
+    await wait(250);
+    return ${run};`;
+  const nowMs = startOf2030 + 250;
+  expect(await resultOf(source, 1)).toEqual([
+    nowMs,
+    nowMs,
+    nowMs,
+    "1/1/2030",
+    await resultOf("return Math.random();", 1),
+  ]);
+});
+
+test("the measures of load count only the virtual time for which the program was busy", async () => {
+  const source = `const [hooks, os] = [await import("node:perf_hooks"), await import("node:os")];
+    const delays = hooks.monitorEventLoopDelay({ resolution: 20 });
+    delays.enable();
+    await wait(75);
+    const before = process.cpuUsage();
+    while (process.cpuUsage(before).user < 5_000);
+    Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 20);
+    const loops = [performance.eventLoopUtilization(), hooks.eventLoopUtilization({ idle: 50, active: 0 })];
+    return [loops, delays.count, Math.round(delays.max / 1e6), os.loadavg(), os.cpus()[0].times.user];`;
+  const loops = [
+    { idle: 75, active: 25, utilization: 0.25 },
+    { idle: 25, active: 25, utilization: 0.5 },
+  ];
+  expect(await resultOf(source, 1)).toEqual([loops, 5, 20, [0, 0, 0], 0]);
+});
+
+test("util.debounce follows the node's clock", async () => {
+  const source = `const { debounce } = await import("node:util"); return debounce(() => performance.now(), 60_000)();`;
+  expect(await resultOf(source, 1)).toBe(60_000);
+});
+
+test("secret keys, the aliases of randomBytes and UUIDs of version 7 follow the seed", async () => {
+  const source = `const keys = [crypto.generateKeySync("aes", { length: 128 }), await promisify(crypto.generateKey)("hmac", { length: 64 })];
+    return [...keys.map((key) => key.export()), crypto.pseudoRandomBytes(8), crypto.randomUUIDv7()];`;
+  const first = await resultOf(source, 1);
+  expect(await resultOf(source, 1)).toEqual(first);
+  expect(await resultOf(source, 2)).not.toEqual(first);
+  expect(caveats).toEqual([]);
+});
+
+test("a key pair keeps virtual time, with one caveat", async () => {
+  const source = `for (const type of ["ed25519", "x25519"]) crypto.generateKeyPairSync(type); return Date.now();`;
+  expect(await resultOf(source, 1)).toBe(startOf2030);
+  expect(caveats).toEqual([expect.stringContaining("crypto.generateKeyPairSync need not follow the seed")]);
 });
 
 const database = `const db = new (await import("node:sqlite")).DatabaseSync(":memory:");
@@ -168,9 +249,48 @@ test.each([
   ["uses the network", `(await import("node:dgram")).createSocket("udp4").unref();`],
   ["starts other processes", `(await import("node:child_process")).spawn(process.execPath, ["-v"]).unref();`],
   ["watches files", `fs.watch("."); await wait(1);`],
+  ["watches files", `fs.watch(".", { persistent: false });`],
+  ["uses util.throttle, which reads the real clock", `(await import("node:util")).throttle(String, 1, 1);`],
+  ["uses zlib.ZipEntry, which reads the real clock", `zlib.ZipEntry.createSync("a", Buffer.alloc(1));`],
+  ["uses Performance.nodeTiming, which reads the real clock", "performance.nodeTiming;"],
+  ["uses wasi.WASI, which runs native code", `new (process.getBuiltinModule("wasi").WASI)({ version: "preview1" });`],
+  ["uses node:test, which reads the real clock", `await import("node:test");`],
+  ["uses sqlite.DatabaseSync.loadExtension, which runs native code", `${database} db.loadExtension("a");`],
   ["reads its input without process.stdin", "await wait(1); fs.readSync(0, Buffer.alloc(1));"],
 ])("a program that %s asks for real time", async (activity, source) => {
   expect(await resultOf(source, 1)).toBe(`the program ${activity}`);
+});
+
+/** Imitates a later Node. Its new exports have no named imports. */
+const newNames = `
+  for (const owner of [globalThis, Math, require("node:util"), require("node:v8")]) owner.fresh = () => 1;
+  require("node:os").tools = { fresh: () => 1 };
+  Object.defineProperty(Performance.prototype, "age", { get: () => 1, configurable: true });`;
+
+function resultWithNewNames(source: string): Promise<unknown> {
+  const file = join(temporaryFolder(), "later-node.cjs");
+  writeFileSync(file, newNames);
+  return resultOf(source, 1, 0, { NODE_OPTIONS: `-r ${JSON.stringify(file)} -r ${JSON.stringify(preload)}` });
+}
+
+test.each([
+  ["fresh", "fresh()"],
+  ["Math.fresh", "Math.fresh()"],
+  ["util.fresh", `(await import("node:util")).default.fresh()`],
+  ["v8.fresh", `promisify(process.getBuiltinModule("v8").fresh)()`],
+  ["os.tools", `(await import("node:os")).default.tools.fresh()`],
+  ["Performance.age", "performance.age"],
+])("a program that uses %s of a later Node asks for real time", async (name, use) => {
+  expect(await resultWithNewNames(`return ${use};`)).toContain(
+    `uses ${name}, which this release of Adrift does not know`,
+  );
+});
+
+test("a program that only imports such names, or those that need real time, keeps virtual time", async () => {
+  const source = `const { default: { fresh }, throttle } = await import("node:util");
+    for (const name of ["os", "inspector", "child_process", "worker_threads"]) await import("node:" + name);
+    return [typeof fresh, typeof throttle, typeof globalThis.fresh, Date.now()];`;
+  expect(await resultWithNewNames(source)).toEqual(["function", "function", "function", startOf2030]);
 });
 
 test("a later start cannot notice the cache of modules, and still finds the changes in its node's own packages", async () => {

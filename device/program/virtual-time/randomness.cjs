@@ -10,12 +10,12 @@ const random = createRandom();
 
 /** @typedef {Parameters<typeof crypto.randomFillSync>} FillArgs */
 
-/** Replaces `Math.random`, and the random bytes, integers and UUIDs of `crypto`. */
+/** Replaces `Math.random`, and the random bytes, integers, UUIDs and secret keys of `crypto`. */
 function replaceRandomness() {
   const { randomFillSync } = crypto;
   /** @param {FillArgs} args */
   const fillChecked = (args) => fill(randomFillSync(...args), args[1], args[2]);
-  intercept(Math, "random", random);
+  replaceMathRandom(Math);
   intercept(crypto, "randomFillSync", (_original, args) => fillChecked(args));
   intercept(crypto, "randomFill", (original, /** @type {FillArgs} */ args) =>
     typeof args.at(-1) === "function" ? answer(args, fillChecked) : original(...args),
@@ -34,6 +34,20 @@ function replaceRandomness() {
   intercept(crypto.webcrypto, "getRandomValues", (original, args) => fill(original(...args)));
   for (const owner of [crypto, crypto.webcrypto]) replaceUuid(owner, "randomUUID", 4);
   replaceUuid(crypto, "randomUUIDv7", 7);
+  for (const alias of ["prng", "pseudoRandomBytes", "rng"]) Reflect.set(crypto, alias, crypto.randomBytes);
+  /** @type {(key: crypto.KeyObject) => crypto.KeyObject} */
+  const redraw = (key) => crypto.createSecretKey(fill(key.export()));
+  const { generateKeySync } = crypto;
+  intercept(crypto, "generateKeySync", (original, args) => redraw(original(...args)));
+  intercept(crypto, "generateKey", (original, [type, options, callback]) => {
+    if (typeof callback !== "function") return original(type, options, callback);
+    process.nextTick(callback, null, redraw(generateKeySync(type, options)));
+  });
+}
+
+/** @param {Math} math That of any context. */
+function replaceMathRandom(math) {
+  intercept(math, "random", random);
 }
 
 /**
@@ -76,4 +90,4 @@ function replaceUuid(owner, name, version) {
   });
 }
 
-module.exports = { replaceRandomness };
+module.exports = { replaceMathRandom, replaceRandomness };

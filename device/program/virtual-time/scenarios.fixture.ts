@@ -112,6 +112,27 @@ export const scenarios: Readonly<Record<string, string>> = {
     await wait(1);
     sender.postMessage("hello");
     return [await Promise.race([received, wait(60_000, "late")]), sender instanceof BroadcastChannel];`,
+  "classes with another clock": `
+    class Upload extends File {}
+    const { File: Imported } = await import("node:buffer");
+    const file = new File(["text"], "a", { type: "text/plain" });
+    return [
+      Imported === File, file.constructor === File, new Upload([], "b") instanceof Upload, structuredClone(file).name, file.type,
+      thrownBy(() => new File([])), thrownBy(() => new PerformanceMark("a", 1)), performance.mark("a") instanceof PerformanceMark,
+    ];`,
+  contexts: `
+    const vm = await import("node:vm");
+    const [empty, own] = [{}, { Date: 1, Math: 2 }];
+    return [
+      vm.runInNewContext("[new Date(0) instanceof Object, Object.keys(globalThis)]", empty), Object.keys(empty),
+      vm.runInNewContext("[Date, Math]", own), own, thrownBy(() => vm.runInContext("1", {})),
+    ];`,
+  "observers and locks": `
+    const entries = new Promise((resolve) => new PerformanceObserver(resolve).observe({ entryTypes: ["gc", "mark"] }));
+    performance.mark("seen");
+    const order = [];
+    await Promise.all([20, 1].map((ms) => navigator.locks.request("a", async () => order.push(await wait(ms, ms)))));
+    return [(await entries).getEntriesByType("mark").length, order];`,
   "a synchronous child process": `
     return execFileSync(process.execPath, ["-e", "setTimeout(console.log, 1, 'child')"], { encoding: "utf8" });`,
 };

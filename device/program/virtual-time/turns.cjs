@@ -17,6 +17,8 @@ const { checkPatience, checkResources, renewPatience } = require("./outside.cjs"
 const { pipe } = require("./pipe.cjs");
 const { dispatch, hasLiveSockets, hasUsedSockets } = require("./sockets/open-sockets.cjs");
 
+const realNowMs = performance.now.bind(performance);
+
 const watchEveryMs = 50;
 
 /** A program that reads the clock this often in one step has computed for 1 ms. */
@@ -36,6 +38,10 @@ let reads = 0;
 let lateIterations = 0;
 /** Set from a call of `stayBusy` until the end of its iteration. */
 let hasBeenBusy = false;
+/** The time that has passed in all calls of `stayBusy`. */
+let totalBusyMs = 0;
+/** When each turn began, on the real clock of `performance` and on the virtual one. Only grows. */
+const turnStarts = { realMs: [0], virtualMs: [agenda.nowMs] };
 
 /** Takes over standard input and the end of the event loop. */
 function keepTurns() {
@@ -88,6 +94,16 @@ function readClock() {
   return agenda.nowMs;
 }
 
+/** @returns {number} For how much virtual time the program has computed or blocked. */
+function busyMs() {
+  return totalBusyMs;
+}
+
+/** @type {(realMs: number) => number} The virtual time at which Node's internal `performance.now` had that value. */
+function virtualMsAt(realMs) {
+  return turnStarts.virtualMs[turnStarts.realMs.findLastIndex((startMs) => startMs <= realMs)] ?? agenda.nowMs;
+}
+
 /**
  * Lets time pass within a step. The world moves on too, or this clock would run ahead and go back at a restart.
  *
@@ -95,6 +111,7 @@ function readClock() {
  */
 function stayBusy(durationMs) {
   const untilMs = agenda.nowMs + Math.ceil(durationMs);
+  totalBusyMs += Math.ceil(durationMs);
   if (isReleased()) agenda.nowMs = untilMs;
   while (agenda.nowMs < untilMs) awaitTurn(untilMs);
   if (isReleased() || hasBeenBusy) return;
@@ -159,8 +176,10 @@ function awaitTurn(wakeMs) {
   phase = "inTurns";
   const { atMs, line, isRequest, socketEvents } = bench.receive();
   agenda.nowMs = atMs;
+  turnStarts.realMs.push(realNowMs());
+  turnStarts.virtualMs.push(atMs);
   if (line !== null) inbox.add(line, isRequest);
   dispatch(socketEvents);
 }
 
-module.exports = { currentStep, isReleased, keepTurns, readClock, release, stayBusy };
+module.exports = { busyMs, currentStep, isReleased, keepTurns, readClock, release, stayBusy, virtualMsAt };
