@@ -3,7 +3,7 @@
 import { runInNewContext } from "node:vm";
 
 /** The globals that JavaScript has without Node. */
-export function namesOfLanguage(): readonly string[] {
+function namesOfLanguage(): readonly string[] {
   return runInNewContext("Object.getOwnPropertyNames(globalThis)");
 }
 

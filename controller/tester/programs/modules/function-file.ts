@@ -12,6 +12,7 @@ import {
   startProgram,
   type Turns,
 } from "../../../../device/node/turns.ts";
+import { createRandom } from "../../../../device/random.ts";
 import type { Hosting } from "../../../../sim/nodes/node-host.ts";
 import type { CleanupProcess } from "../../../base/child/cleanup-process.ts";
 import { removePath } from "../../../base/file-system.ts";
@@ -103,7 +104,9 @@ export async function withCommand<Result>(
  * @throws {UserError} if their code fails, or exports no function
  */
 async function programOf(runModules: RunModules, name: string, watch: AsyncWatch): Promise<Program> {
-  const exported = await withGuard((guard) => guard(() => watch.run(runModules))).catch((error: unknown) => {
+  const generator = createRandom(0);
+  const load = () => runModules(() => generator.between(0, 2 ** 32) / 2 ** 32);
+  const exported = await withGuard((guard) => guard(() => watch.run(load))).catch((error: unknown) => {
     if (error instanceof NoVerdict) throw error;
     const endless = "its code outside of functions has not ended. Is there an endless loop?";
     const problem = error instanceof Interrupted ? endless : messageOf(error);
@@ -112,7 +115,7 @@ async function programOf(runModules: RunModules, name: string, watch: AsyncWatch
   if (typeof exported.default !== "function") {
     throw new UserError(`The default export of ${name} must be a function that takes a node and returns its handlers.`);
   }
-  return (node) => (runModules().default as Program)(node);
+  return (node) => (runModules(node.random).default as Program)(node);
 }
 
 /** The program's turns throw `OutsideWorld` once it has started asynchronous work, whatever else they return or throw. */

@@ -6,13 +6,13 @@ import { writeProject } from "../project.fixture.ts";
 import { tryInProcess } from "./function-file.ts";
 
 /** Starts two nodes of `node.mts`, and returns the `value` of each one's first answer; `null` if it needs processes. */
-function answersOf(source: string, others: { readonly [path: string]: string } = {}) {
+function answersOf(source: string, others: { readonly [path: string]: string } = {}, seed = 1) {
   const folder = temporaryFolder();
   writeProject(folder, { ...others, "node.mts": source });
   const ids = ["n1", "n2"];
   return tryInProcess({ path: join(folder, "node.mts"), name: "node.mts", folder }, async (program) =>
     ids.map((id) => {
-      const { turn } = startProgram(program, { id, ids, saved: null, seed: 1 });
+      const { turn } = startProgram(program, { id, ids, saved: null, seed: `${seed}/${id}` });
       return turn(0, { src: "c1", dest: id, body: { type: "read", msg_id: 1 } }).messages[0]?.body["value"];
     }),
   );
@@ -27,6 +27,14 @@ test("given variables in a program's file, its imports, its JSON and its environ
   const others = { "seen.ts": "export const seen: number[] = [];", "data.json": '{ "list": [] }' };
   const own = [1, 1, 1, 1];
   expect(await answersOf(source, others)).toEqual([own, own]);
+});
+
+test("given Math.random, also outside of functions, then it follows each node's seed", async () => {
+  const source = `const early = Math.random(); ${answering("[early, Math.random()]")}`;
+  const first = await answersOf(source);
+  expect(new Set(first?.flat()).size).toBe(4);
+  expect(await answersOf(source)).toEqual(first);
+  expect(await answersOf(source, {}, 2)).not.toEqual(first);
 });
 
 test("given imports of Node and of Adrift, then they work, as does import.meta", async () => {

@@ -19,24 +19,28 @@ import { toCommonJs } from "./translate.ts";
 /** The exports of a module. */
 export type Exports = { readonly default?: unknown };
 
-/** Runs all modules with fresh variables, and returns the exports of the entry. */
-export type RunModules = () => Exports;
+/** Runs all modules with fresh variables, and returns the exports of the entry. They get `random` as `Math.random`. */
+export type RunModules = (random: () => number) => Exports;
+
+/** What the modules of one node have in the place of the globals. */
+type OwnGlobals = { readonly process: object; readonly math: object };
 
 type ModuleFunction = (
   module: { exports: object },
   require: (specifier: string) => object | undefined,
   process: object,
+  math: object,
   meta: object,
 ) => void;
 
 /** Runs one module, given the exports of those before it. */
-type Step = (earlier: ReadonlyMap<string, object>, process: object) => object;
+type Step = (earlier: ReadonlyMap<string, object>, own: OwnGlobals) => object;
 
 /** The inner function lets a module declare the names of the parameters. */
 const asFunction = {
-  banner: { js: 'module.exports = (module, require, process, adriftMeta) => (() => { "use strict";' },
+  banner: { js: 'module.exports = (module, require, process, adriftMath, adriftMeta) => (() => { "use strict";' },
   footer: { js: "})();" },
-  define: { "import.meta": "adriftMeta" },
+  define: { "import.meta": "adriftMeta", "Math.random": "adriftMath.random" },
 };
 
 /** `import * as all` copies a module's exports, and keeps only their prototype. */
@@ -59,10 +63,10 @@ export async function prepareInProcess(project: Project): Promise<RunModules | n
   const steps = [...[...jsonFiles].map(jsonStep), ...compiled];
   const { argv, stdout, stderr } = process;
   const env = { ...process.env };
-  return () => {
+  return (random) => {
     const all = new Map(shared);
-    const ownProcess = { env: { ...env }, argv: [...argv], stdout, stderr };
-    for (const [path, step] of steps) all.set(path, step(all, ownProcess));
+    const own = { process: { env: { ...env }, argv: [...argv], stdout, stderr }, math: { random } };
+    for (const [path, step] of steps) all.set(path, step(all, own));
     return all.get(project.entry) ?? {};
   };
 }
@@ -105,9 +109,9 @@ async function moduleSteps(ordered: ReadonlyMap<string, Source>): Promise<readon
 function moduleStep(path: string, { requests }: Source, run: ModuleFunction): Step {
   const targets = new Map(requests.map(({ specifier, target }) => [specifier, target ?? specifier]));
   const meta = { url: pathToFileURL(path).href, filename: path, dirname: dirname(path), main: false };
-  return (earlier, ownProcess) => {
+  return (earlier, own) => {
     const module = { exports: {} };
-    run(module, (specifier) => earlier.get(targets.get(specifier) ?? ""), ownProcess, { ...meta });
+    run(module, (specifier) => earlier.get(targets.get(specifier) ?? ""), own.process, own.math, { ...meta });
     return namespaceOf(module.exports);
   };
 }
