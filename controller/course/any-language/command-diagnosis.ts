@@ -15,7 +15,7 @@ import { type Origin, printsMax } from "../diagnosis/journal.ts";
 import { withNullCommandHint } from "../labs/19-your-own-raft/checks.ts";
 import type { Mistake } from "../script/learner.ts";
 import { type CommandStep, historyOf } from "./command-steps.ts";
-import { readTraceback } from "./traceback.ts";
+import { firstPlaceIn, readTraceback } from "./traceback.ts";
 
 /** A lab folder at `path`, which a confined program sees as `folder`. */
 export type LabPaths = { readonly path: string; readonly folder: string };
@@ -30,7 +30,10 @@ const lineLengthMax = 1_000;
 export function diagnoseRun(failure: Failure, result: RecordedRun, transcript: Transcript, paths: LabPaths): Diagnosis {
   const { steps, stop } = historyOf(transcript, result);
   if (stop === null || result.failure === null) {
-    const explained = failure.isStorm === true ? withRound(failure, steps) : withWarning(failure, steps);
+    const explained =
+      failure.isStorm === true
+        ? withRound(failure, steps)
+        : (withStuckLock(failure, result, paths) ?? withWarning(failure, steps));
     return { ...explained, ...printsOf(steps, transcript.droppedPrints) };
   }
   const { problem: usual, facts, place, printed } = readStop(stop.node, result.failure, stop.printed, paths);
@@ -86,6 +89,12 @@ function withRound(failure: Failure, steps: readonly CommandStep[]): Failure {
   const round = roundOf(steps);
   const causes = causesOf("One round of what repeats", sinceLastTimer(round));
   return { ...withoutAdvice(failure), problem: stormText(round) + failure.problem, ...causes };
+}
+
+function withStuckLock(failure: Failure, { stuckLock }: RecordedRun, paths: LabPaths): Failure | null {
+  if (stuckLock === undefined) return null;
+  const place = firstPlaceIn(stuckLock, paths.path);
+  return { ...failure, problem: `${failure.problem} ${stuckLock}`, place };
 }
 
 /** The libraries only warn of what a program may do on purpose, such as ignoring a message. */

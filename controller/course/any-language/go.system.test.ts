@@ -98,28 +98,6 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     }()`,
     ],
     [
-      "a send under the lock to a goroutine that needs the lock",
-      /waits while it holds a lock that others need/,
-      `applied := make(chan int)
-    go func() {
-        for range applied {
-            r.mu.Lock()
-            r.mu.Unlock()
-        }
-    }()
-    go func() {
-        for {
-            time.Sleep(time.Hour)
-        }
-    }()
-    go func() {
-        r.mu.Lock() // second
-        for {
-            applied <- 1 // first
-        }
-    }()`,
-    ],
-    [
       "a return without Unlock",
       /Is an Unlock missing\?/,
       `go func() {
@@ -139,6 +117,32 @@ describe.skipIf(lacksRecentGo())("lab 19 in Go", () => {
     const { lastErrors } = (await testOf(source, "--stage elect")).failure;
     expect(lastErrors.join(" ")).toMatch(words);
     expect(lastErrors.join(" ")).toContain(placeOf("first"));
+  });
+
+  test("given a send under the lock to a goroutine that needs the lock, then the stage fails, and names its lines", async () => {
+    const { source, placeOf } = startWith(`applied := make(chan int)
+    go func() {
+        for range applied {
+            r.mu.Lock()
+            r.mu.Unlock()
+        }
+    }()
+    go func() {
+        for {
+            time.Sleep(time.Hour)
+        }
+    }()
+    go func() {
+        r.mu.Lock() // second
+        for {
+            applied <- 1 // first
+        }
+    }()`);
+    const lines = new RegExp(`waits to send on a channel at ${placeOf("first")}.* lock since ${placeOf("second")}`);
+    const { failure } = await gradeOf(source);
+    expect(failure).toMatchObject({ place: placeOf("first"), problem: expect.stringMatching(lines) });
+    const { verdict, promises } = await testOf(source, "--stage elect");
+    expect([verdict, promises.at(-1).reason]).toEqual(["invalid", expect.stringMatching(lines)]);
   });
 
   test.each([

@@ -31,6 +31,11 @@ export function readTraceback(lines: readonly string[], folder: string): Traceba
   return { error, places: placesIn(report, otherFrame, folder), length: report.length };
 }
 
+/** The first line that a text names, if it is the learner's. */
+export function firstPlaceIn(text: string, folder: string): string | null {
+  return placesIn([text], otherFrame, folder)[0] ?? null;
+}
+
 function readGo(lines: readonly string[], folder: string): Traceback | null {
   const first = lines.findLastIndex((line) => goHeadline.test(line));
   const report = first === -1 ? null : readGoReport(lines.slice(first), folder);

@@ -3,7 +3,7 @@
 import { execFileSync } from "node:child_process";
 import { copyFileSync, mkdirSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { afterAll, describe, expect, test } from "vitest";
+import { afterAll, describe, expect, onTestFinished, test, vi } from "vitest";
 import { root } from "../../../test/documents.ts";
 import { temporaryFolder } from "../../../test/folders.fixture.ts";
 import { lacksRecentGo } from "../../../test/go.fixture.ts";
@@ -158,7 +158,43 @@ describe.skipIf(lacksRecentGo())("a program in Go", { timeout: 600_000 }, () => 
     expect(await testOf(underLock(wait), ids)).toMatchObject({ verdict: "valid", time: "virtual" });
   });
 
-  test("given the same as an executable of the user's, then it is valid in real time", async () => {
+  describe("given one request that keeps the lock", () => {
+    const slowly = "-w unique-ids --node-count 1 --concurrency 2 --rate 2 --time-limit 20";
+    const once = (statements: string) => underLock(`if last == 3 {\n${statements}\n}`);
+
+    test.each([
+      ["a select with a timer", "select {\ncase <-make(chan int):\ncase <-time.After(12 * time.Second):\n}"],
+      ["a second Lock, for which a timer unlocks", "time.AfterFunc(12*time.Second, s.mu.Unlock)\ns.mu.Lock()"],
+    ])("for 12 s in %s, then that is valid", async (_what, wait) => {
+      const source = changed(once(wait), ["s.lock()", "s.mu.Lock()"]);
+      expect(await testOf(source, slowly)).toMatchObject({ verdict: "valid", time: "virtual" });
+    });
+
+    test("and takes it again, then that is a deadlock", async () => {
+      const { verdict, failure } = await testOf(changed(once("s.lock()"), ["s.lock()", "s.mu.Lock()"]), slowly);
+      expect([verdict, failure.lastErrors[0]]).toEqual(["invalid", expect.stringContaining("cannot be taken twice")]);
+    });
+
+    test("in a wait that never ends, then the missing answers decide, and the lock is named", async () => {
+      const { verdict, failure, promises } = await testOf(once("<-make(chan int)"), slowly);
+      expect([verdict, failure]).toEqual(["invalid", null]);
+      expect(promises.at(-1)).toMatchObject({
+        name: "locks",
+        reason: expect.stringMatching(/channel at main\.go:\d+/),
+      });
+    });
+  });
+
+  test("given a go.mod for a later Go, then the error has both versions", async () => {
+    vi.stubEnv("GOTOOLCHAIN", "local");
+    onTestFinished(() => void vi.unstubAllEnvs());
+    const folder = project({ "go.mod": "module example\n\ngo 1.999\n", "main.go": underLock("") });
+    await expect(resultOf(ids, join(folder, "main.go"))).rejects.toThrow(
+      /asks for Go 1\.999, but this machine has 1\./,
+    );
+  });
+
+  test("given a sleep under the lock in an executable of the user's, then it is valid in real time", async () => {
     const cwd = project({ "main.go": underLock("time.Sleep(20 * time.Millisecond)") });
     execFileSync("go", ["build", "-o", "server", "main.go", "adrift-rpc.go"], { cwd });
     expect(await resultOf(ids, join(cwd, "server"))).toMatchObject({ verdict: "valid", time: "real" });

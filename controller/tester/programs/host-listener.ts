@@ -31,6 +31,8 @@ export type HostListener = {
   onFailure(error: Error): void;
   /** The program has reported a limit of what the run shows, as a sentence. */
   onCaveat?(caveat: string): void;
+  /** A lock has stood still for long, as the text describes. Returns what to call when it moves again. */
+  onStuck?(text: string): () => void;
   /** The program waits after a system call on its data directory. Returns whether it may continue; otherwise it is killed soon. */
   onFileCall?(node: string, call: FileCall): boolean;
   /** The program's threads take turns in an order that the seed does not decide. */

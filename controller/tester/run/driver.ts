@@ -43,6 +43,8 @@ export class RunDriver {
   /** What the programs have reported about the limits of the run. */
   readonly caveats = new Set<string>();
   readonly awaits: AwaitChange[] = [];
+  /** See `RecordedRun.stuckLock`. */
+  readonly stuckLocks = new Set<{ readonly text: string }>();
   /** See `HostListener.onThreads`. */
   hasThreads = false;
   /** What the programs have named in `init_ok`. */
@@ -85,6 +87,11 @@ export class RunDriver {
         this.#continue();
       },
       onCaveat: (caveat) => this.caveats.add(caveat),
+      onStuck: (text) => {
+        const lock = { text };
+        this.stuckLocks.add(lock);
+        return () => this.stuckLocks.delete(lock);
+      },
       onThreads: (canDelay) => {
         this.hasThreads = true;
         if (canDelay) this.delays ??= [];

@@ -169,7 +169,9 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   }
   const { run, interrupted, lagUs, stalls, awaits, caveats, hasThreads, delays, library } = driver;
   const observed = { interrupted, lagUs, stalls, awaits, remarks: [...caveats], ...(hasThreads && { hasThreads }) };
-  return { ...run.result(failure), ...observed, ...(delays !== null && { delays }), ...(library && { library }) };
+  const [stuckLock] = driver.stuckLocks;
+  const ofGo = { ...(delays !== null && { delays }), ...(stuckLock && { stuckLock: stuckLock.text }) };
+  return { ...run.result(failure), ...observed, ...ofGo, ...(library && { library }) };
 }
 
 /** What watches and guards the real sockets of processes. */

@@ -114,6 +114,8 @@ export type RecordedRun = {
   readonly library?: Library;
   /** In the order of their beginning. Missing unless the program's goroutines can be delayed. Not stored. */
   readonly delays?: readonly GoroutineDelay[];
+  /** Describes a lock in Go that stood still until its process was ended. That proves no deadlock, but the run is not valid. */
+  readonly stuckLock?: string;
   /** Missing unless the run belongs to a stage. */
   readonly stage?: StageRecord;
 };

@@ -63,6 +63,8 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const findings = [...judgeRaft(checked, result), ...judgeCalls(result, demands, isWhole, losses)];
   if (isWhole && demands.isOfSeries !== true) findings.push(...judgeFaults(demands, result));
   if (unended !== "") findings.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
+  if (result.stuckLock !== undefined && failure === null)
+    findings.push({ name: "locks", verdict: "unknown", reason: result.stuckLock, calls: [] });
   const judge = (some: readonly Call[]): Judged => workload.judge(some, workloadSettings);
   const late = worstOf(findings) === "invalid" ? lateDoubts(result, workload, judge) : [];
   const promises = applyDoubts(findings, withDoubts(result, ...late));

@@ -23,6 +23,8 @@ type Notice =
       readonly before: string;
       readonly over: boolean;
     }
+  /** A lock has stood still for 10 s, and `waits` has sentences on its goroutines. Empty when the lock moves again. */
+  | { readonly type: "stuck"; readonly waits: string }
   | { readonly type: "caveat"; readonly caveat: string }
   | { readonly type: "save"; readonly state: unknown }
   | { readonly type: "leader"; readonly leads: boolean };

@@ -83,7 +83,7 @@ mistakes:
     when: although a majority voted for
     hint: Follow one vote. Does the reply say that it is granted? Does the candidate count it, and its own? And does it report its new role, as `become` does?
   misuses-its-lock:
-    when: 'deadlock: |holds a lock during a call|DATA RACE|data race'
+    when: 'deadlock[:?] |holds a lock during a call|DATA RACE|data race'
     hint: Take the lock once, where a handler or a goroutine begins, and let helpers assume that it is held. Release it before a call, a sleep or a channel, and check role and term again afterwards.
   votes-twice:
     when: '"one vote in a term"'

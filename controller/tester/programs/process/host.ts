@@ -91,6 +91,8 @@ export class ProcessHost implements Host {
   #hasThreads = false;
   /** What to call at the end of each delay that goes on, by its id. */
   readonly #delays = new Map<unknown, (() => void) | undefined>();
+  /** Set while a lock of the program stands still. */
+  #onUnstuck: (() => void) | undefined;
   /** Set if a turn of the preload has timed out while the process was blocked, which need not be an error of the program. */
   #isBlocked = false;
   /** Whether the latest turn has ended with pending operations or delayed goroutines. */
@@ -260,6 +262,7 @@ export class ProcessHost implements Host {
     if (obstacle !== null) this.#fail(obstacle);
     if (body.type === "turns") this.#isPreloaded = true;
     if (body.type === "caveat") this.#listener.onCaveat?.(String(body.caveat));
+    if (body.type === "stuck") this.#noteStuck(body);
     if (body.type === "save") this.#save(body);
     if (body.type === "file") this.#noteFileCall(body);
     if (body.type === "socket" && this.#isPreloaded)
@@ -316,6 +319,12 @@ export class ProcessHost implements Host {
       id,
       this.#listener.onDelay?.({ node: this.#start.id, place: String(place), before: String(before) }),
     );
+  }
+
+  #noteStuck({ waits }: UncheckedLine): void {
+    this.#onUnstuck?.();
+    const text = `A lock of ${this.#start.id} stood still for over 10 s, until its process was ended. Is that a deadlock? ${waits}`;
+    this.#onUnstuck = waits ? this.#listener.onStuck?.(text) : undefined;
   }
 
   #noteLeader({ leads }: UncheckedLine): void {

@@ -138,13 +138,18 @@ func allGoroutines() []goroutine {
 func dumpGoroutines(withOthers bool) (all []goroutine) {
 	dumpHeading := regexp.MustCompile(`^goroutine (\d+) \[(.*)\]`)
 	dumpFrame := regexp.MustCompile(`(?m)^(\S+)\(.*\)\n\t(.+):(\d+)`)
-	dump := make([]byte, 4<<20)
+	// A goroutine that is cut off would seem to have ended.
+	dump := make([]byte, 1<<20)
+	length := runtime.Stack(dump, withOthers)
+	for ; length == len(dump); length = runtime.Stack(dump, withOthers) {
+		dump = make([]byte, 4*len(dump))
+	}
 	_, libraryFile, _, _ := runtime.Caller(0)
 	// Go's own files are beside that of any of its functions.
 	sprint := reflect.ValueOf(fmt.Sprint).Pointer()
 	sprintFile, _ := runtime.FuncForPC(sprint).FileLine(sprint)
 	goRoot := strings.TrimSuffix(sprintFile, "fmt/print.go")
-	for _, entry := range bytes.Split(dump[:runtime.Stack(dump, withOthers)], []byte("\n\n")) {
+	for _, entry := range bytes.Split(dump[:length], []byte("\n\n")) {
 		heading := dumpHeading.FindStringSubmatch(string(entry))
 		if heading == nil {
 			continue

@@ -9,7 +9,7 @@ import (
 
 func (n *Node) runInRealTime(link stdio, first incoming, start func(*Node)) {
 	if n.hasBench {
-		go watchLocks()
+		go watchLocks(stdio{output: link.output}, n.ID)
 	}
 	n.hasOutput = make(chan struct{}, 1)
 	start(n)

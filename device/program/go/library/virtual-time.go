@@ -28,6 +28,7 @@ var adriftScheduler interface {
 	Begin(seed uint64)
 	Bind(lock sync.Locker) sync.Locker
 	AllowDelays(turn, msMax int64)
+	MayUnlockForOthers() bool
 	NoteChange()
 	ResumeOne() bool
 	ReportDelays(report func(id int, place, before string, isOver bool)) (isDelaying bool)
@@ -40,6 +41,7 @@ func (withoutScheduler) Direct(file *os.File) io.ReadWriter                     
 func (withoutScheduler) Begin(uint64)                                           {}
 func (withoutScheduler) Bind(lock sync.Locker) sync.Locker                      { return lock }
 func (withoutScheduler) AllowDelays(int64, int64)                               {}
+func (withoutScheduler) MayUnlockForOthers() bool                               { return true }
 func (withoutScheduler) NoteChange()                                            {}
 func (withoutScheduler) ResumeOne() bool                                        { return false }
 func (withoutScheduler) ReportDelays(func(int, string, string, bool)) bool      { return false }

@@ -1,4 +1,4 @@
-// The watchdog, which finds a deadlock, or a reason to change to real time. It decides by the states of goroutines, never by the source.
+// The watchdog, which finds a deadlock, or a reason to change to real time.
 
 package main
 
@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"slices"
+	"strings"
 	"sync/atomic"
 	"time"
 )
@@ -15,7 +16,7 @@ var (
 	finishedHandlers atomic.Int64
 )
 
-// stuckAfter is how long a lock must have stood still to count as a deadlock.
+// stuckAfter is how long a lock must have stood still to be reported. A wait of any length may still end, so that proves no deadlock.
 const stuckAfter = 10 * time.Second
 
 // watchTurns runs outside the bubble. A bubble's clock stops for ever if a goroutine waits for anything but time and other
@@ -55,6 +56,7 @@ func watchTurns(link stdio, id string) {
 // A lockWatch finds a deadlock among the scheduler's locks, whose holders are known.
 type lockWatch struct {
 	isOverdue bool // whether a goroutine waits for a holder that has stood still for a second
+	isStuck   bool // whether the last line for the bench has reported a lock
 	nextCheck time.Time
 }
 
@@ -64,6 +66,9 @@ func (w *lockWatch) check(t *turnTaker) {
 	w.isOverdue = false
 	adriftScheduler.ReportWaits(time.Second, func(int, int, string, int) { w.isOverdue = true })
 	isHeld := !t.heldSince.IsZero() && time.Since(t.heldSince) >= heldMax
+	if !w.isOverdue {
+		w.reportStuck(t, nil)
+	}
 	if t.isDelaying || !w.isOverdue && !isHeld || time.Now().Before(w.nextCheck) {
 		return
 	}
@@ -74,15 +79,32 @@ func (w *lockWatch) check(t *turnTaker) {
 			die("a goroutine holds a lock during a call, so all that need the lock must wait for the network. Unlock before the call.", wait.describe())
 		}
 	}
-	stuck := lockWaitsAmong(all, stuckAfter)
-	if slices.ContainsFunc(stuck, func(wait lockWait) bool { return wait.isEndless(stuck, len(stuck)) }) {
-		dieOfDeadlock(stuck)
+	overdue := lockWaitsAmong(all, time.Second)
+	endless := only(overdue, func(wait lockWait) bool { return wait.isEndless(overdue, len(overdue)) })
+	if len(endless) > 0 && !adriftScheduler.MayUnlockForOthers() {
+		dieOfDeadlock(endless)
 	}
+	// A sleep and a call end by themselves.
+	w.reportStuck(t, only(lockWaitsAmong(all, stuckAfter), func(wait lockWait) bool {
+		return !wait.holder.isInCall && !wait.holder.isIn("sleep")
+	}))
 	for _, wait := range lockWaitsAmong(all, heldMax) {
 		if wait.holder.isOwn() && (wait.waiter.isObserver && isHeld || w.isOverdue) {
 			t.warnOnce(fmt.Sprintf("A goroutine holds up its node: it %s", wait.holder.describe()))
 		}
 	}
+}
+
+func (w *lockWatch) reportStuck(t *turnTaker, waits []lockWait) {
+	if isStuck := len(waits) > 0; isStuck != w.isStuck {
+		w.isStuck = isStuck
+		t.send("bench", stuckLine(describeWaits(waits)))
+	}
+}
+
+// stuckLine reports a lock that stands still or, without sentences, that it no longer does.
+func stuckLine(sentences []string) map[string]any {
+	return map[string]any{"type": "stuck", "waits": strings.Join(firstOf(sentences), " ")}
 }
 
 // A lockWait is a goroutine that waits for a lock, and one that holds it. If that has ended, it has only its lock.
@@ -105,10 +127,10 @@ func lockWaitsAmong(all []goroutine, stillFor time.Duration) (waits []lockWait) 
 	return waits
 }
 
-// isEndless follows holders that wait for further locks. A sleep and a call end by themselves.
+// isEndless reports whether the holder never runs again: it has ended, waits for nothing, or is in a cycle of locks.
 func (wait lockWait) isEndless(stuck []lockWait, stepsLeft int) bool {
 	if !wait.holder.waitsForLock() {
-		return !wait.holder.isInCall && !wait.holder.isIn("sleep")
+		return wait.holder.id == 0 || wait.holder.isIn("select (no cases)", "chan send (nil chan)", "chan receive (nil chan)")
 	}
 	return stepsLeft == 0 || slices.ContainsFunc(stuck, func(next lockWait) bool {
 		return next.waiter.id == wait.holder.id && next.isEndless(stuck, stepsLeft-1)
@@ -119,7 +141,8 @@ func (wait lockWait) describe() []string {
 	return describeAll(only([]goroutine{wait.holder, wait.waiter}, goroutine.isOwn))
 }
 
-func dieOfDeadlock(waits []lockWait) {
+// describeWaits begins with the likeliest cause.
+func describeWaits(waits []lockWait) []string {
 	var holders, waiters []goroutine
 	var returns []string
 	for _, wait := range waits {
@@ -130,51 +153,67 @@ func dieOfDeadlock(waits []lockWait) {
 			returns = append(returns, returnsThatKeep(wait.holder.lock)...)
 		}
 	}
-	involved := describeAll(only(slices.Concat(holders, waiters), goroutine.isOwn))
-	switch {
-	case len(returns) > 0:
-		die("deadlock: a lock is never released. Is an Unlock missing?", slices.Concat(returns, involved))
-	case slices.ContainsFunc(waits, func(wait lockWait) bool { return wait.holder.id == wait.waiter.id }):
-		die("deadlock: a goroutine waits for a lock that it holds. Go's locks cannot be taken twice.", involved)
-	case len(only(holders, goroutine.waitsForLock)) == len(holders):
-		die("deadlock: goroutines hold locks, and wait for each other's. Always take locks in the same order.", involved)
-	default:
-		die("deadlock: a goroutine waits while it holds a lock that others need. Unlock before it waits.", involved)
-	}
+	return slices.Concat(returns, describeAll(only(slices.Concat(holders, waiters), goroutine.isOwn)))
 }
 
-// watchLocks finds a deadlock in real time, where the holders of locks are unknown: a handler or the function of Watch waits for
+func dieOfDeadlock(waits []lockWait) {
+	some := func(test func(lockWait) bool) bool { return slices.ContainsFunc(waits, test) }
+	problem := "goroutines hold locks, and wait for each other's. Always take locks in the same order."
+	switch {
+	case some(func(wait lockWait) bool { return wait.holder.id == 0 }):
+		problem = "a lock is never released. Is an Unlock missing?"
+	case some(func(wait lockWait) bool { return wait.holder.id == wait.waiter.id }):
+		problem = "a goroutine waits for a lock that it holds. Go's locks cannot be taken twice."
+	case some(func(wait lockWait) bool { return !wait.holder.waitsForLock() }):
+		problem = "a goroutine waits for ever while it holds a lock that others need. Is a channel nil?"
+	}
+	die("deadlock: "+problem, describeWaits(waits))
+}
+
+// watchLocks is for real time, where the holders of locks are unknown. It reports a handler or the function of Watch that waits for
 // a lock at every check for ten seconds, in which none of those returns.
-func watchLocks() {
-	finished, checks := int64(0), map[int]time.Duration{}
+func watchLocks(link stdio, id string) {
+	finished, checks, isStuck := int64(0), map[int]time.Duration{}, false
 	for range time.Tick(time.Second) {
 		earlier := checks
 		checks = map[int]time.Duration{}
+		var sentences []string
 		if now := finishedHandlers.Load(); now != finished {
 			finished = now
-			continue
-		}
-		all := allGoroutines()
-		for _, each := range only(all, goroutine.waitsForLock) {
-			if checks[each.id] = earlier[each.id] + time.Second; checks[each.id] == stuckAfter && (each.isHandler || each.isObserver) {
-				own := only(all, goroutine.isOwn)
-				involved := describeAll(slices.Concat(only(own, goroutine.waitsForLock), own))
-				die("deadlock: a lock is never released. Is an Unlock missing, or does a goroutine wait while it holds the lock?", involved)
+		} else {
+			all := allGoroutines()
+			for _, each := range only(all, goroutine.waitsForLock) {
+				if checks[each.id] = earlier[each.id] + time.Second; checks[each.id] >= stuckAfter && (each.isHandler || each.isObserver) {
+					own := only(all, goroutine.isOwn)
+					sentences = append(describeAll(slices.Concat(only(own, goroutine.waitsForLock), own)), "Its holder is unknown in real time.")
+					break
+				}
 			}
+		}
+		if isStuck != (len(sentences) > 0) {
+			isStuck = !isStuck
+			// Not through the outbox, which may wait for this lock.
+			link.write(id, outgoing{"bench", stuckLine(sentences)})
 		}
 	}
 }
 
 // die ends the process as Go's own fatal errors do.
 func die(problem string, sentences []string) {
-	const sentencesMax = 5
 	fmt.Fprintf(os.Stderr, "fatal error: %s\n", problem)
-	var printed []string
-	for _, sentence := range sentences {
-		if len(printed) < sentencesMax && !slices.Contains(printed, sentence) {
-			printed = append(printed, sentence)
-			fmt.Fprintf(os.Stderr, "  %s\n", sentence)
-		}
+	for _, sentence := range firstOf(sentences) {
+		fmt.Fprintf(os.Stderr, "  %s\n", sentence)
 	}
 	os.Exit(2)
+}
+
+// firstOf returns the first few different sentences.
+func firstOf(sentences []string) (first []string) {
+	const sentencesMax = 5
+	for _, sentence := range sentences {
+		if len(first) < sentencesMax && !slices.Contains(first, sentence) {
+			first = append(first, sentence)
+		}
+	}
+	return first
 }

@@ -44,6 +44,7 @@ func main() {
 			each.insertPauses(started)
 			each.replaceLocks()
 			each.passDeadlines()
+			each.noteHandOvers()
 			check(os.WriteFile(copies[each.positions.Name()], each.edited(job.Scheduler), 0o666))
 		}
 	}
@@ -177,6 +178,41 @@ func (f *file) passDeadlines() {
 			}
 		}
 	}
+}
+
+// noteHandOvers marks a file in which a goroutine may unlock for another, as Go allows. A wrong mark only withholds the proof of a deadlock.
+func (f *file) noteHandOvers() {
+	if f.unlocksUnlocked(f.tree) {
+		f.edits = append(f.edits, edit{f.tree.FileEnd, f.tree.FileEnd, fmt.Sprintf("\nfunc init() { %s.UnlocksForOthers = true }\n", alias)})
+	}
+}
+
+// unlocksUnlocked reports whether a function, or one within it, has an Unlock without an earlier Lock, or passes an Unlock on.
+func (f *file) unlocksUnlocked(function ast.Node) (isFound bool) {
+	locked := map[string]bool{}
+	called, started := map[ast.Node]bool{}, map[ast.Node]bool{} // called is by the same goroutine
+	ast.Inspect(function, func(node ast.Node) bool {
+		switch node := node.(type) {
+		case *ast.GoStmt:
+			started[node.Call] = true
+		case *ast.CallExpr:
+			called[node.Fun] = !started[node]
+		case *ast.FuncDecl, *ast.FuncLit:
+			if node != function && !called[node] {
+				isFound = isFound || f.unlocksUnlocked(node)
+				return false
+			}
+		case *ast.SelectorExpr:
+			switch node.Sel.Name {
+			case "Lock", "RLock", "TryLock", "TryRLock":
+				locked[f.textOf(node.X)] = true
+			case "Unlock", "RUnlock":
+				isFound = isFound || !called[node] || !locked[f.textOf(node.X)]
+			}
+		}
+		return true
+	})
+	return isFound
 }
 
 func (f *file) textOf(node ast.Node) string {

@@ -61,6 +61,14 @@ type boundLock struct {
 func (b *boundLock) Lock()   { b.queue.join(b.goroutine, exclusive, true); b.inner.Lock() }
 func (b *boundLock) Unlock() { b.inner.Unlock(); b.queue.release() }
 
+// UnlocksForOthers is set while the program initializes, by each file with an Unlock that may be for another goroutine's Lock.
+var UnlocksForOthers bool
+
+// MayUnlockForOthers reports whether a lock may be released although its holder never runs again.
+//
+//go:norace
+func (Scheduler) MayUnlockForOthers() bool { return UnlocksForOthers }
+
 type mode bool
 
 const exclusive, shared mode = false, true
