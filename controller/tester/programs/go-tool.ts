@@ -13,7 +13,7 @@ export class MissingGo extends UserError {}
 export const goVersionMin = "1.25";
 
 const runMsMax = 600_000;
-const install = `Install Go ${goVersionMin} or later from https://go.dev/dl.`;
+const install = (version = goVersionMin) => `Install Go ${version} or later from https://go.dev/dl.`;
 
 type GoResult = { readonly isOk: boolean; readonly lines: readonly string[] };
 type RunOptions = { readonly variables?: NodeJS.ProcessEnv; readonly folder?: string };
@@ -37,13 +37,13 @@ export type GoTool = {
 export function findGo(folder: string, files: readonly string[], settings: NodeJS.ProcessEnv): GoTool {
   const run: GoTool["run"] = (args, options) =>
     runGo(args, { ...settings, ...options?.variables }, options?.folder ?? folder);
-  const { isOk, lines } = run(["env", "GOVERSION", "GOMOD", "CC", "GOMODCACHE"]);
-  if (!isOk) throw new MissingGo(`Go cannot work in this folder: ${lines.join(" ")}\nIs it too old? ${install}`);
+  const question = ["env", "GOVERSION", "GOMOD", "CC", "GOMODCACHE"];
+  const selected = run(question);
+  // Go fails if it cannot download the release that `go.mod` selects.
+  const { isOk, lines } = selected.isOk ? selected : run(question, { variables: { GOTOOLCHAIN: "local" } });
   const [version = "", moduleFile = "", compiler = "", moduleCache = ""] = lines;
-  const isOld = /^go1\./.test(version) && version.localeCompare(`go${goVersionMin}`, "en", { numeric: true }) < 0;
-  const needy = isOld ? files.find((path) => readFileSync(path, "utf8").includes('"testing/synctest"')) : undefined;
-  if (needy !== undefined)
-    throw new MissingGo(`${basename(needy)} needs a newer Go, but this machine has ${version.slice(2)}. ${install}`);
+  if (isOk) checkRelease(version, moduleFile, files);
+  if (!selected.isOk) throw new MissingGo(`Go cannot work in this folder: ${selected.lines.join(" ")}`);
   // Some distributions of Go name a C compiler that they do not bring.
   const found = [compiler, "gcc", "clang"].find((name) => platform.findProgram(basename(name)) !== null);
   return { folder, module: moduleOf(moduleFile), moduleCache, compiler: found ?? compiler, run };
@@ -54,6 +54,26 @@ export function executableEnding(): string {
   return platform.hasProgramEnding("go.exe") ? ".exe" : "";
 }
 
+/** @param version Such as `go1.25.3`. */
+function checkRelease(version: string, moduleFile: string, files: readonly string[]): void {
+  const [, installed] = /^go(1\.[\d.]+)/.exec(version) ?? [];
+  if (installed === undefined) return;
+  const has = `but this machine has ${installed}`;
+  const [, asked] =
+    (moduleFile.endsWith("go.mod") && /^\s*go\s+([\d.]+)/m.exec(readFileSync(moduleFile, "utf8"))) || [];
+  const needy = files.find((path) => readFileSync(path, "utf8").includes('"testing/synctest"'));
+  if (needy !== undefined && isOlder(installed, goVersionMin) && !isOlder(goVersionMin, asked ?? ""))
+    throw new MissingGo(`${basename(needy)} needs a newer Go, ${has}. ${install()}`);
+  if (asked !== undefined && isOlder(installed, asked))
+    throw new MissingGo(
+      `go.mod asks for Go ${asked}, ${has}. ${install(asked)} Or lower the line "go ${asked}" there.`,
+    );
+}
+
+function isOlder(version: string, other: string): boolean {
+  return version.localeCompare(other, "en", { numeric: true }) < 0;
+}
+
 function moduleOf(file: string): GoTool["module"] {
   if (!file.endsWith("go.mod")) return null;
   const [, path = ""] = /^\s*module\s+"?([^\s"]+)/m.exec(readFileSync(file, "utf8")) ?? [];
@@ -62,7 +82,7 @@ function moduleOf(file: string): GoTool["module"] {
 
 function runGo(args: readonly string[], variables: NodeJS.ProcessEnv, cwd: string): GoResult {
   const go = platform.findProgram("go");
-  if (go === null) throw new MissingGo(`There is no command go on this machine. ${install}`);
+  if (go === null) throw new MissingGo(`There is no command go on this machine. ${install()}`);
   const options = { cwd, env: { ...process.env, ...variables }, encoding: "utf8", timeout: runMsMax } as const;
   const { status, stdout, stderr, error } = spawnSync(go, args, { ...options, windowsHide: true });
   const text = status === 0 ? stdout : `${stderr ?? ""}${error?.message ?? ""}`;
