@@ -5,6 +5,7 @@ package main
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"os"
@@ -44,13 +45,13 @@ type host struct {
 	watcher *watcher
 }
 
-// The arguments confirm fields of the Raft. With ADRIFT_CHECK, the program only checks them.
+// The arguments confirm fields of the Raft. With ADRIFT_CHECK, the program only checks them and the Raft's interface.
 func main() {
 	raftType := reflect.TypeFor[*raft.Raft]()
 	fields, err := findFields(raftType, os.Args[1:])
-	if err != nil {
+	if err := cmp.Or(checkInterface(reflect.TypeOf(raft.Make), raftType), err); err != nil {
 		fmt.Fprintln(os.Stderr, err)
-		os.Exit(1)
+		os.Exit(refusedStatus)
 	}
 	if os.Getenv("ADRIFT_CHECK") != "" {
 		return
@@ -96,7 +97,7 @@ func (h *host) make(fields raftFields) reflect.Value {
 	applied := reflect.MakeChan(reflect.ChanOf(reflect.BothDir, makeRaft.Type().In(3).Elem()), 0)
 	me := slices.Index(h.node.IDs, h.node.ID)
 	made := makeRaft.Call([]reflect.Value{reflect.ValueOf(peers), reflect.ValueOf(me), reflect.ValueOf(h.persister), applied})
-	h.raft = made[0].Interface().(*raft.Raft)
+	h.raft = any(made[0].Interface().(*raft.Raft)).(courseRaft)
 	h.watcher = newWatcher(h.node, h.raft, fields)
 	close(h.isMade)
 	return applied

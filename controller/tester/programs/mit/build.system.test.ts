@@ -115,6 +115,24 @@ describe.skipIf(lacksRecentGo())("a Raft in the layout of MIT's course", { timeo
     await expect(testOf("", raft)).rejects.toThrow(`${join("src", "raft1", "raft.go")}:${line}:`);
   });
 
+  test("given the annotations and helpers of 2026, then it compiles", async () => {
+    const uses = `func init() {
+      tester.AnnotatePoint(tester.ServerName(tester.GRP0, 0), tester.COLOR_USER, "")
+      tester.PostAnnotatorInfoInterval(tester.GetAnnotatorTimestamp()+labrpc.MAXDELAY, "", "")
+      tester.MakePersister().Checkpoint()
+    }\n$&`;
+    const raft = writeCourseRaft(2025, [["func (r *Raft) majority", uses]]);
+    expect((await testOf("--stage elect --schedule none", raft)).verdict).toBe("valid");
+  });
+
+  test.each([
+    ["Make", "me int, persister", "me int, _ string, persister"],
+    ["Start", /(func \(r \*Raft\) Start\()/, "$1_ int, "],
+  ])("given a %s with other parameters, then it is refused with the course's form", async (name, old, edited) => {
+    const raft = writeCourseRaft(2021, [[old, edited]]);
+    await expect(testOf("", raft)).rejects.toThrow(new RegExp(`${name} has other parameters.*do: ${name}\\(`, "s"));
+  });
+
   test("given the Raft of 2020, or an option for random faults, then the error has the reason", async () => {
     const raft = writeCourseRaft(2020);
     await expect(testOf("--stage snapshot", raft)).rejects.toThrow("lacks Snapshot(index, snapshot)");

@@ -22,6 +22,9 @@ import {
 /** How long the build folder of another Raft is kept. */
 const unusedMsMax = 7 * 86_400_000;
 
+/** With which the node refuses a Raft. The Raft's own `log.Fatal` gives 1. */
+const refusedStatus = 64;
+
 /** The folder of the Raft with which a command begins, which may also name one of its files; `null` if there is none. */
 export function courseRaftIn([first]: readonly string[], folder: string): string | null {
   if (first === undefined) return null;
@@ -33,7 +36,7 @@ export function courseRaftIn([first]: readonly string[], folder: string): string
 /**
  * @param fields Words such as `vote=votedFor`, by which the user confirms fields of the Raft.
  * @param folder Where the user is.
- * @throws {UserError} if the Raft does not compile, or lacks those fields
+ * @throws {UserError} if the Raft does not compile, or lacks those fields or the course's interface
  */
 export function buildCourseRaft(raftFolder: string, fields: readonly string[], folder: string): ProgramCommand {
   const sources = collectSources(raftFolder);
@@ -53,7 +56,7 @@ export function buildCourseRaft(raftFolder: string, fields: readonly string[], f
     environment: { ...process.env, ...program.environment, ADRIFT_COND_INSTALL: sources.usesCondInstall ? "1" : "" },
     courseRaft: { whyNoSnapshots: whyNoSnapshots(sources) },
   };
-  if (fields.length > 0) checkFields(command);
+  checkInterface(command);
   return command;
 }
 
@@ -121,8 +124,8 @@ function build(buildFolder: string, { folders }: RaftSources, folder: string): G
   }
 }
 
-function checkFields({ file, args, folder, environment }: ProgramCommand): void {
+function checkInterface({ file, args, folder, environment }: ProgramCommand): void {
   const env = { ...environment, ADRIFT_CHECK: "1", GORACE: "atexit_sleep_ms=0" };
   const { status, stderr } = spawnSync(file, args, { cwd: folder, env, encoding: "utf8", timeout: 60_000 });
-  if (status === 1) throw new UserError(stderr.trim());
+  if (status === refusedStatus) throw new UserError(stderr.trim());
 }

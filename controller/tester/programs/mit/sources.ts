@@ -35,7 +35,8 @@ const languageVersions = { withoutModule: "1.21", withoutLine: "1.16" };
 export function hasCourseRaft(folder: string): boolean {
   if (statSync(folder, { throwIfNoEntry: false })?.isDirectory() !== true) return false;
   const files = goFilesIn(folder).map((path) => withoutComments(read(path)));
-  return files.some((code) => /^func Make\([^)]*\bClientEnd\b/m.test(code) && !/^package main\b/m.test(code));
+  const hasMake = files.some((code) => /^func Make\(/m.test(code) && !/^package main\b/m.test(code));
+  return hasMake && files.some((code) => /\bClientEnd\b/.test(code));
 }
 
 /** Reads the Raft, and the user's packages that it imports. Only the paths of imports change, so each line keeps its number. */

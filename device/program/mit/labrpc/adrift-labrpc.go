@@ -5,6 +5,13 @@ package labrpc
 
 import "os"
 
+// The delays of the course's network in ms, from which a Raft may derive its timeouts.
+const (
+	SHORTDELAY = 27
+	LONGDELAY  = 7000
+	MAXDELAY   = 7100
+)
+
 // Stdout is for the node's messages.
 var Stdout = os.Stdout
 

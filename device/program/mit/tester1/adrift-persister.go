@@ -12,6 +12,16 @@ type Persister struct {
 	raftstate, snapshot []byte
 }
 
+func MakePersister() *Persister { return &Persister{} }
+
+func (p *Persister) Copy() *Persister {
+	state, snapshot := p.AdriftContent()
+	return &Persister{raftstate: state, snapshot: snapshot}
+}
+
+// Checkpoint is the name of Copy since 2026.
+func (p *Persister) Checkpoint() *Persister { return p.Copy() }
+
 // AdriftContent returns the slices themselves. No method writes to them.
 func (p *Persister) AdriftContent() (state, snapshot []byte) {
 	p.mu.Lock()
