@@ -1,6 +1,7 @@
 /** Reads the user's answer to a question. */
 
 import { ReadStream } from "node:tty";
+import { onEndSignals } from "./interruption.ts";
 import { type Shell, UserError } from "./shell.ts";
 
 /** Input without a line break may have no end. */
@@ -22,11 +23,10 @@ export async function requireConsent({ input, err }: Shell, risk: string, refusa
   if (!(input instanceof ReadStream && err.isTerminal))
     throw new UserError(`${risk}\n${refusal} To continue anyway, add --yes.`);
   // The command handles Ctrl-C itself, so that alone would not end the wait.
-  const cancel = () => input.destroy();
-  process.once("SIGINT", cancel);
+  const stopListening = onEndSignals(() => input.destroy());
   err.write(`${risk}\nContinue? [y/N] `);
   const answer = await readAnswer(input).catch(() => "");
-  process.off("SIGINT", cancel);
+  stopListening();
   if (!/^y(?:es)?$/i.test(answer)) throw new UserError(`${refusal} To continue anyway, answer y or add --yes.`);
 }
 

@@ -13,7 +13,7 @@ export type Shell = {
   readonly commandLine: string;
   /**
    * Handles Ctrl-C from the first call on. The first Ctrl-C only requests an end, so that the command can finish cleanly; the
-   * second ends the process. All calls return the same object.
+   * second ends the process. SIGTERM and SIGHUP count as the first. All calls return the same object.
    */
   noteInterruption(): Interruption;
 };

@@ -2,6 +2,7 @@
 
 import { printable } from "../../device/printable.ts";
 import { commandText } from "../base/command-text.ts";
+import { onEndSignals } from "../base/interruption.ts";
 import { exitStatus, type Interruption, type Shell, type Stream } from "../base/shell.ts";
 import { createOutputFilter } from "../base/terminal.ts";
 import { createCommandLine } from "./command-line.ts";
@@ -62,8 +63,9 @@ let noted: Interruption | null = null;
 function noteInterruption(): Interruption {
   if (noted !== null) return noted;
   const interruption = { isRequested: false };
-  process.on("SIGINT", () => {
-    if (interruption.isRequested) process.exit(exitStatus.unknown);
+  onEndSignals((signal) => {
+    // Only Ctrl-C insists. `timeout` sends its signal twice, to the process and to its group, and a closing terminal may too.
+    if (interruption.isRequested && signal === "SIGINT") process.exit(exitStatus.unknown);
     interruption.isRequested = true;
   });
   noted = interruption;

@@ -11,8 +11,8 @@ export function joinParent() {
   // The parent may have ended already, so it passes its id. A confined process lacks that id, and ends with its namespace.
   const workerData = Number(process.env["ADRIFT_PARENT"] ?? process.ppid);
   new Worker(new URL("./lifeline.mjs", import.meta.url), { workerData, execArgv: [] }).unref();
-  // Ctrl-C reaches all processes of a terminal. The parent decides what it means.
-  process.on("SIGINT", () => undefined);
+  // A terminal and `timeout` signal the whole process group. The parent decides what that means.
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => undefined);
   // Sending fails only if the parent has ended.
   return (message) => void process.send?.(message, () => undefined);
 }

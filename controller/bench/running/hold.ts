@@ -11,6 +11,7 @@ import {
 } from "../../../device/mqtt/client.ts";
 import { BenchFailure } from "../../base/bench.ts";
 import { spawnGuarded } from "../../base/child/guarded-command.ts";
+import { onEndSignals } from "../../base/interruption.ts";
 import { exitStatus, type Shell } from "../../base/shell.ts";
 import { type ClusterOptions, findCluster, withClient } from "./find-cluster.ts";
 
@@ -142,15 +143,6 @@ const signalStatusBase = 128;
 
 /** The exit status that shells report for a command that does not exist. */
 const cannotRun = 127;
-
-/** Calls `handle` for signals that would end this process. Returns a function that removes it. */
-function onEndSignals(handle: (signal: NodeJS.Signals) => void): () => void {
-  const signals = ["SIGINT", "SIGTERM", "SIGHUP"] as const;
-  for (const signal of signals) process.on(signal, handle);
-  return () => {
-    for (const signal of signals) process.off(signal, handle);
-  };
-}
 
 /** Writes a fence as the command gets it, and as `--fence` takes it: `PATH@TOKEN`. */
 function fenceText({ path, czxid }: Fence): string {

@@ -1,7 +1,8 @@
 /** The series of short runs with real processes, on several cores. */
 
 import { spawn } from "node:child_process";
-import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { on } from "node:events";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
@@ -36,11 +37,11 @@ async function project(files) {
   const [folder, temporary] = [mkdtempSync(join(base, "project-")), mkdtempSync(join(base, "tmp-"))];
   for (const [name, text] of Object.entries({ "model.mjs": model, ...files })) writeFileSync(join(folder, name), text);
   const command = await builtCommand();
-  const start = (line: string, cores = 3) => {
+  const start = (line: string, cores = 3, detached = false) => {
     const preload = join(base, `${cores}-cores.cjs`);
     writeFileSync(preload, `require("node:os").availableParallelism = () => ${cores};`);
     const env = { ...process.env, TMPDIR: temporary };
-    return spawn(process.execPath, ["--require", preload, command, ...line.split(" ")], { cwd: folder, env });
+    return spawn(process.execPath, ["--require", preload, command, ...line.split(" ")], { cwd: folder, env, detached });
   };
   const testLine = (options: string) => `test --json --model model.mjs --node-count 1 ${options} -- node server.mjs`;
   const result = async (options: string, cores?: number) => {
@@ -119,11 +120,29 @@ test.each([
   expect(document.caveats.join().includes("without --time-limit and --runs")).toBe(warns);
 });
 
-test("Ctrl-C ends a series without a verdict, and a log gets lines of progress", async () => {
-  const { start, testLine } = await project({ "server.mjs": server() });
-  const child = start(testLine("--nemesis pause --rate 200 --nemesis-interval 3600"));
-  child.stderr.once("data", () => child.kill("SIGINT"));
-  const { status, out, err } = await endOf(child);
-  expect(err).toMatch(/^model: 0 of \d+ runs, 0 faults, \d+ s of virtual time\n/);
-  expect([status, JSON.parse(out).interrupted]).toEqual([2, true]);
-});
+test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(
+  "%s ends a series without a verdict, and a log gets lines of progress",
+  async (signal) => {
+    const { start, testLine } = await project({ "server.mjs": server() });
+    const child = start(testLine("--nemesis pause --rate 200 --nemesis-interval 3600"));
+    child.stderr.once("data", () => child.kill(signal));
+    const { status, out, err } = await endOf(child);
+    expect(err).toMatch(/^model: 0 of \d+ runs, 0 faults, \d+ s of virtual time\n/);
+    expect([status, JSON.parse(out).interrupted]).toEqual([2, true]);
+  },
+);
+
+test.skipIf(process.platform === "win32")(
+  "given SIGTERM as `timeout` sends it while a run shrinks, then that run is reported and stored",
+  async () => {
+    const { start, testLine } = await project({ "server.mjs": server("if (keys.size > 10) keys.clear()") });
+    const child = start(testLine(""), 3, true);
+    const ended = endOf(child);
+    for await (const [piece] of on(child.stderr, "data", { close: ["end"] })) if (piece.includes("shrinking")) break;
+    child.kill("SIGTERM");
+    process.kill(-Number(child.pid), "SIGTERM");
+    const { status, out } = await ended;
+    const { verdict, run } = JSON.parse(out);
+    expect([status, verdict, existsSync(join(run, "report.html"))]).toEqual([1, "invalid", true]);
+  },
+);

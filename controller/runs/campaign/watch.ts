@@ -60,6 +60,7 @@ function startCampaign(shell: Shell, options: readonly string[]): ChildProcess {
   return campaign;
 }
 
+/** After SIGTERM, the campaign would still print its results. */
 async function end(campaign: ChildProcess): Promise<void> {
-  if (campaign.kill()) await once(campaign, "exit");
+  if (campaign.kill("SIGKILL")) await once(campaign, "exit");
 }
