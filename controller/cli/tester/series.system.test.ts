@@ -136,7 +136,7 @@ test.skipIf(process.platform === "win32")(
   "given SIGTERM as `timeout` sends it while a run shrinks, then that run is reported and stored",
   async () => {
     const { start, testLine } = await project({ "server.mjs": server("if (keys.size > 10) keys.clear()") });
-    const child = start(testLine(""), 3, true);
+    const child = start(testLine("--seed 1"), 3, true);
     const ended = endOf(child);
     for await (const [piece] of on(child.stderr, "data", { close: ["end"] })) if (piece.includes("shrinking")) break;
     child.kill("SIGTERM");

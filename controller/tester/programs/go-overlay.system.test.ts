@@ -175,9 +175,9 @@ describe.skipIf(lacksRecentGo())("a program in Go", { timeout: 600_000 }, () => 
       expect([verdict, failure.lastErrors[0]]).toEqual(["invalid", expect.stringContaining("cannot be taken twice")]);
     });
 
-    test("in a wait that never ends, then the missing answers decide, and the lock is named", async () => {
+    test("in a wait that has not ended with the run, then there is no verdict, and the lock is named", async () => {
       const { verdict, failure, promises } = await testOf(once("<-make(chan int)"), slowly);
-      expect([verdict, failure]).toEqual(["invalid", null]);
+      expect([verdict, failure]).toEqual(["unknown", null]);
       expect(promises.at(-1)).toMatchObject({
         name: "locks",
         reason: expect.stringMatching(/channel at main\.go:\d+/),
