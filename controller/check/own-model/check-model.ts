@@ -67,7 +67,7 @@ export function checkModel<State, Input, Output>(
   calls: readonly Call<Input, Output>[],
   options: ModelCheckOptions = {},
 ): ModelVerdict<Input, Output> {
-  const { deadEnd: _, ...verdict } = checkWithDeadEnd(model, calls, options);
+  const { deadEnd: _, wrong: __, ...verdict } = checkWithDeadEnd(model, calls, options);
   return verdict;
 }
 
@@ -76,7 +76,7 @@ export function checkWithDeadEnd<State, Input, Output>(
   model: Model<State, Input, Output>,
   calls: readonly Call<Input, Output>[],
   { timeLimitMs, limits, nowMs = () => performance.now(), lines }: ModelCheckOptions,
-): ModelVerdict<Input, Output> & { readonly deadEnd: DeadEnd<number> | undefined } {
+): ModelVerdict<Input, Output> & { readonly deadEnd: DeadEnd<number> | undefined; readonly wrong: number | undefined } {
   requireModel(model);
   if (!Array.isArray(calls)) throw new TypeError("The calls must be an array, such as recorder.calls.");
   if (!((timeLimitMs ?? 1) > 0)) throw new RangeError("timeLimitMs must be a number above 0.");
@@ -93,13 +93,14 @@ export function checkWithDeadEnd<State, Input, Output>(
   const { timed, overlapsOwn, parts, budget, results } = withHeadersIfUsed(calls, checkParts);
   const outcomes = countOutcomes(timed);
   const combined = outcomes.ok === 0 ? noEvidence : combine(results, outcomes.ok, budget);
-  const { verdict, reason, diagram = "", shown = [], order = [], deadEnd } = combined;
+  const { verdict, reason, diagram = "", shown = [], order = [], deadEnd, wrong } = combined;
   const caveats = verdict === "valid" && overlapsOwn ? [coarseClock] : [];
   return {
     verdict,
     reason: [reason, ...caveats, ...describeUnanswered(guarded, timed, calls)].join(" "),
     diagram,
     deadEnd,
+    wrong,
     operations: shown.flatMap(({ index }) => calls[index] ?? []),
     order: order.flatMap(({ index }) => calls[index] ?? []),
     statistics: {
@@ -138,6 +139,8 @@ type PartVerdict = {
   readonly reason: string;
   readonly diagram?: string;
   readonly deadEnd?: DeadEnd<number>;
+  /** For a queue: the place of the wrong call in `shown`. */
+  readonly wrong?: number;
   /** For `unknown`: what would let the check finish. */
   readonly advice?: string;
   readonly shown?: readonly { readonly index: number }[];

@@ -96,6 +96,9 @@ export function explainDeadEnd<State, Input, Output>(
       expected: texts.expected.slice(0, answersMax),
       moreExpected: Math.max(0, texts.expected.length - answersMax),
       notes: rows.map(({ note }) => note),
+      changes: placed.map(([at, { state }], row) =>
+        textOf(state) === textOf(order[at - 1]?.state ?? model.initial) ? null : (rows[row]?.note ?? null),
+      ),
       undecided: doubts.slice(-undecidedMax).map(({ index }) => index),
     },
   };
@@ -120,7 +123,7 @@ export function linesOf(rows: readonly Row[]): readonly string[] {
 
 /** A short state in full. Of a long one, the parts that a call has changed: `state.bolts.stock = 7`. */
 function describeState(before: KeyedState<unknown>, after: KeyedState<unknown>): string {
-  const [former, text] = [before.text ?? before.key, after.text ?? after.key];
+  const [former, text] = [textOf(before), textOf(after)];
   if (text.length <= lengthMax) return `state ${excerpt(text, lengthMax)}`;
   if (text === former) return "state unchanged";
   const paths = before.text === null || after.text === null ? [] : [...differences(before.value, after.value)];
@@ -131,6 +134,10 @@ function describeState(before: KeyedState<unknown>, after: KeyedState<unknown>):
     return `${name} = ${whereDifferent([part, textAt(before.value, path) ?? ""])[0]}`;
   });
   return [...changes, ...(paths.length > changesMax ? ["…"] : [])].join(", ");
+}
+
+function textOf({ text, key }: KeyedState<unknown>): string {
+  return text ?? key;
 }
 
 /** The answer of a call beside the right ones. `expected` is empty if there is none. */

@@ -11,6 +11,8 @@ export type Explanation = {
   readonly reason: string;
   readonly diagram: string;
   readonly shown: readonly TimedCall<unknown, unknown>[];
+  /** The place of the dequeue among them. */
+  readonly wrong: number;
 };
 
 const elementsMax = 6;
@@ -41,6 +43,7 @@ export function explainViolation(violation: Violation, calls: readonly QueueCall
     reason: `The dequeue of ${dequeue.timed.name} ${problem}`,
     diagram: ["That dequeue (✗), and the calls that it contradicts:", ...linesOf(rows), ...rest].join("\n"),
     shown: shown.map(({ timed }) => timed),
+    wrong: shown.indexOf(dequeue),
   };
 }
 

@@ -34,6 +34,8 @@ export type Judged = {
   readonly calls: readonly Call[];
   /** For a user's model: a picture of where every order of the calls ends, as lines of text. */
   readonly diagram?: string;
+  /** For a queue, which has no dead end: the place of the wrong dequeue in `calls`. */
+  readonly wrong?: number;
   /** For a user's model: the wrong answer as data. Its places are those in `calls`. */
   readonly deadEnd?: DeadEnd;
   /** The element or record concerned, by which the messages that carried it can be found. */
@@ -52,6 +54,8 @@ export type DeadEnd<CallReference = Call> = {
   readonly moreExpected: number;
   /** For each call in the picture: the model's state after it, or what the model expected of it. */
   readonly notes: readonly string[];
+  /** For each call in the picture: its note if it has changed the state, or else `null`. */
+  readonly changes?: readonly (string | null)[];
   /** The last calls on the same data whose outcome is unknown. The picture has only those that must have taken effect. */
   readonly undecided: readonly CallReference[];
 };

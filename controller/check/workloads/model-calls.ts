@@ -27,7 +27,7 @@ export function judgeByModel(
   const converted = withOneIntegerType(calls.map(modelCallOf));
   const originals = new Map(converted.map((call, at) => [call, calls[at]]));
   const limits = stepsMax === undefined ? {} : { configurationsMax: stepsMax };
-  const { verdict, reason, diagram, operations, deadEnd } = checkWithDeadEnd(model, converted, {
+  const { verdict, reason, diagram, operations, deadEnd, wrong } = checkWithDeadEnd(model, converted, {
     limits,
     ...(nowMs && { nowMs }),
   });
@@ -36,12 +36,13 @@ export function judgeByModel(
   if (misfit !== null) return { name, verdict: "unknown", reason: misfit, calls: [], diagram };
   const shown = operations.flatMap((call) => originals.get(call) ?? []);
   const judged = { ...broken(name, reason, shown), diagram };
-  if (deadEnd === undefined) return judged;
   // The picture has the model's order, and the promise that of time.
   const places = judged.calls.map((call) => shown.indexOf(call));
+  if (deadEnd === undefined) return wrong === undefined ? judged : { ...judged, wrong: places.indexOf(wrong) };
+  const changes = places.map((place) => deadEnd.changes?.[place] ?? null);
   const notes = places.map((place) => deadEnd.notes[place] ?? "");
   const undecided = deadEnd.undecided.flatMap((index) => calls[index] ?? []);
-  return { ...judged, deadEnd: { ...deadEnd, wrong: places.indexOf(deadEnd.wrong), notes, undecided } };
+  return { ...judged, deadEnd: { ...deadEnd, wrong: places.indexOf(deadEnd.wrong), notes, changes, undecided } };
 }
 
 /** A call as a model sees it. It shares no object with the original. */

@@ -182,6 +182,7 @@ export class BoardFaults {
           kind: "cut",
           text: `Cable ${name} is pulled, without a request.`,
           endText: `Cable ${name} is whole again.`,
+          targets: [name],
         });
       }
     }
@@ -193,7 +194,7 @@ export class BoardFaults {
       // Without a fault in the result, a request that was lost meanwhile would count against the program.
       if (!this.outages.some((each) => each.fromUs <= atUs && each.toUs + observationLagUs >= fromUs)) {
         const [text, endText] = [`${name} loses a connection.`, `${name} is connected again.`];
-        this.log.add({ kind: "disconnection", text, endText, fromUs, toUs: atUs });
+        this.log.add({ kind: "disconnection", text, endText, targets: [name], fromUs, toUs: atUs });
       }
       this.#outages.push({ fromUs, toUs: atUs });
     }

@@ -320,7 +320,10 @@ export class StageDirector implements Director {
         for (const node of nodes) sessions.deliverStale(node);
         return yield* pause(scene.world, this.#slackUs);
       case "tail":
-        this.#story.noteRequest(`A client sends ${listed(nodes)} ${bulkRequests.tail} writes, and gives each up.`);
+        this.#story.noteRequest(
+          `A client sends ${listed(nodes)} ${bulkRequests.tail} writes, and gives each up.`,
+          `${nodes}`,
+        );
         for (const node of nodes) yield* sessions.abandon(node, bulkRequests.tail);
         return;
       case "fill":

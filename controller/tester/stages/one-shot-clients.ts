@@ -116,16 +116,17 @@ export class OneShotClients {
     // These requests make logs long, and each entry may take a follower one heartbeat to refuse and one to receive.
     if (patienceUs === endlessPatienceUs) this.#scene.extraTimeouts += 1;
     const request = `"${requestText(body)}"`;
-    const moment = isNoted ? story.noteRequest(`A client sends ${node} ${request}.`) : null;
+    const moment = isNoted ? story.noteRequest(`A client sends ${node} ${request}.`, `${node} ${body.type}`) : null;
     const timeoutUs = Math.max(patienceUsMin, patienceUs, 2 * slackUs, 2 * this.#scene.view.timeoutUs);
     clients.ask({ client: load.newClient(), node, body, timeoutUs }, false, (call) => {
       asked.call = call;
       load.calls.push(call);
       wake();
       if (moment === null || call.answer === null) return;
-      if (moment === story.moments.at(-1))
+      if (moment === story.moments.at(-1)) {
         moment.text = `A client sends ${node} ${request}, and gets ${answerText(call)}.`;
-      else story.note(`${node} answers ${request} with ${answerText(call)}.`);
+        moment.kind += ` ${answerText(call)}`;
+      } else story.note(`${node} answers ${request} with ${answerText(call)}.`);
     });
     return asked;
   }

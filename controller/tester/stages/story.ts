@@ -4,7 +4,7 @@ import type { NodeWorld, ReportEvent } from "../../../sim/nodes/nodes.ts";
 import { stepOf } from "../report/story/raft-story.ts";
 
 /** A sentence of the story. A step may rewrite its own, to add the result. */
-export type StoryMoment = { readonly atUs: number; text: string; readonly isRequest?: true };
+export type StoryMoment = { readonly atUs: number; text: string; readonly isRequest?: true; kind?: string | undefined };
 
 /** The story of one run. */
 export class StageStory {
@@ -22,9 +22,9 @@ export class StageStory {
     return moment;
   }
 
-  /** Notes what a client does. */
-  noteRequest(text: string): StoryMoment {
-    return Object.assign(this.note(text), { isRequest: true } as const);
+  /** Notes what a client does. See `StoryStep.kind`. */
+  noteRequest(text: string, kind?: string): StoryMoment {
+    return Object.assign(this.note(text), { isRequest: true, kind } as const);
   }
 
   /**

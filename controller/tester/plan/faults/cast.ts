@@ -6,7 +6,7 @@ import type { Bench } from "../../../../hardware/model.ts";
 import { manners } from "../../../base/bench-action.ts";
 import { listed } from "../../../base/words.ts";
 import type { Fault, Target } from "../../../experiment/model.ts";
-import type { NodeFault } from "./kinds.ts";
+import type { FaultWords } from "./kinds.ts";
 import type { Group, Shape } from "./scenes.ts";
 import { separationText, undoneJumpText, wordsOf } from "./words.ts";
 
@@ -26,7 +26,7 @@ export type Cast = {
 };
 
 /** Faults that begin and end together. `undoing` ends one that has no end of its own. */
-export type CastFault = Pick<NodeFault, "text" | "endText"> & {
+export type CastFault = Omit<FaultWords, "kind"> & {
   readonly faults: readonly Fault[];
   readonly undoing?: Fault;
   /** The nodes that it stops or cuts off. */
@@ -50,7 +50,8 @@ export function castFault(shape: Shape, cast: Cast): CastFault {
       const { kind, loses } = shape;
       const ofBacking: readonly Fault[] = cast.hasBacking ? [{ kind: "disconnect", target, loses }] : [];
       const ofPeers: readonly Fault[] = cast.nodes.length > 1 ? [{ kind, target, loses }] : [];
-      return { ...wordsOf({ kind, target, loses }, names), faults: [...ofPeers, ...ofBacking], hit: names };
+      const apart = cast.hasBacking && { apartFromServices: names };
+      return { ...wordsOf({ kind, target, loses }, names), ...apart, faults: [...ofPeers, ...ofBacking], hit: names };
     }
     case "lie":
       return single({ kind: shape.kind, target, manner: cast.random.pick(manners) });
@@ -102,9 +103,10 @@ function partitionWithBacking(shape: Group | "bridge" | "ring", cast: Cast): Cas
   const ofPeers = isOfPeers || cast.nodes.length === 1 ? null : partition(shape, cast);
   const names = ofPeers?.hit ?? membersOf(shape === "ring" ? "all" : "leader", cast);
   const fault: Fault = { kind: "disconnect", target: { kind: "named", names }, loses: "both" };
-  const { text, endText } = wordsOf(fault, names);
-  if (ofPeers === null) return { faults: [fault], text, endText, hit: names };
-  return { ...ofPeers, faults: [...ofPeers.faults, fault], text: `${ofPeers.text} ${text}` };
+  const words = wordsOf(fault, names);
+  if (ofPeers === null) return { ...words, faults: [fault], hit: names };
+  const text = `${ofPeers.text} ${words.text}`;
+  return { ...ofPeers, faults: [...ofPeers.faults, fault], text, apartFromServices: names };
 }
 
 function partition(shape: Group | "bridge" | "ring", cast: Cast): CastFault {
@@ -142,7 +144,7 @@ function separate(pairs: readonly Apart[], text: string, { bench, cutsCables }: 
     cutsCables && isMesh(bench)
       ? [cutOf(pairs.flatMap(between))]
       : pairs.map((groups) => ({ kind: "split", groups, byBrokers: true }));
-  return { faults, text, endText: "The partition ends." };
+  return { faults, text, endText: "The partition ends.", targets: pairs.flatMap(([group]) => group) };
 }
 
 function cutOf(names: readonly string[]): Fault {

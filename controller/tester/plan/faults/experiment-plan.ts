@@ -13,7 +13,7 @@ import type { Occurrence } from "../../../experiment/schedule.ts";
 import type { Planner } from "../../../experiment/separation.ts";
 import { type Lack, Targets } from "../../../experiment/targets.ts";
 import type { RunSettings } from "../settings.ts";
-import type { IdleFault } from "./kinds.ts";
+import type { FaultWords, IdleFault } from "./kinds.ts";
 import type { FaultChange, FaultPlan, RunView } from "./plan.ts";
 import { separationText, wordsOf } from "./words.ts";
 
@@ -84,13 +84,13 @@ export class ExperimentPlan implements FaultPlan {
   }
 
   /** Names the isolated nodes, since a long list of cables would be hard to read. `null` if the cables do not show them. */
-  #isolation(cut: readonly string[]): { readonly text: string; readonly endText: string } | null {
+  #isolation(cut: readonly string[]): Omit<FaultWords, "kind"> | null {
     const { boards, cables } = this.#planning.bench;
     const lost = (node: string): number =>
       cables.filter(({ name, ends }) => cut.includes(name) && ends.some((end) => end.node === node)).length;
     const most = Math.max(...boards.map(({ name }) => lost(name)));
     const apart = boards.map(({ name }) => name).filter((name) => lost(name) === most);
     if (apart.length === boards.length) return null;
-    return { text: separationText(apart, "the other nodes"), endText: "These cables are whole again." };
+    return { text: separationText(apart, "the other nodes"), endText: "These cables are whole again.", targets: apart };
   }
 }

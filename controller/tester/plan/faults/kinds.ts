@@ -37,11 +37,18 @@ export type NodeFault = {
   /** Sentences that describe the start and the end of the fault. */
   readonly text: string;
   readonly endText: string;
+  /** The nodes or cables that its text names first. */
+  readonly targets?: readonly string[];
+  /** The nodes whose connections to backing services it cuts or resets. */
+  readonly apartFromServices?: readonly string[];
   readonly fromUs: number;
   readonly toUs: number;
   /** Set for a fault of the simulated backing services that has affected no connection. */
   readonly missedTraffic?: true;
 };
+
+/** What is known of a fault before it happens. */
+export type FaultWords = Omit<NodeFault, "fromUs" | "toUs" | "missedTraffic">;
 
 /** A moment at which a fault has held back, delayed or replaced real traffic. */
 export type Touch = { readonly by: "cut" | "noise" | "reset" | "failover"; readonly atUs: number };

@@ -255,12 +255,12 @@ export class Nemesis implements FaultPlan {
     const begin = (view: RunView, atUs: number): FaultChange | null => {
       // Waits may have pushed it to the end, where it would count as tried without any effect.
       if (atUs >= this.endUs) return null;
-      const { faults, undoing, text, endText, hit = [] } = castAtBegin(view, atUs);
-      endPeriod = this.#record.fault({ kind, text }, faults, atUs);
+      const { faults, undoing, hit = [], ...words } = castAtBegin(view, atUs);
+      endPeriod = this.#record.fault({ kind, text: words.text }, faults, atUs);
       occurrences = faults.map(occurrenceOf);
       undoings = undoing === undefined ? [] : [{ ...occurrenceOf(undoing), endUs: null }];
       this.#watch.hit.set(id, hit);
-      return { id, actions: this.#perform("begin", occurrences), begins: { kind, text, endText }, ends: false };
+      return { id, actions: this.#perform("begin", occurrences), begins: { ...words, kind }, ends: false };
     };
     const end = (_view: RunView, atUs: number): FaultChange | null => {
       if (!this.#watch.hit.delete(id)) return null;

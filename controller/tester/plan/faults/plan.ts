@@ -2,7 +2,7 @@
 
 import type { BenchAction } from "../../../base/bench-action.ts";
 import type { ServiceReply } from "./aim.ts";
-import type { DrawnEntry, IdleFault, NodeFault } from "./kinds.ts";
+import type { DrawnEntry, FaultWords, IdleFault } from "./kinds.ts";
 
 /** What a plan can know of the running nodes, and ask of their clients. */
 export type RunView = {
@@ -27,7 +27,7 @@ export type FaultChange = {
   /** The same for all changes of one fault. */
   readonly id: number;
   readonly actions: readonly BenchAction[];
-  readonly begins: (Pick<NodeFault, "kind" | "text" | "endText"> & Pick<IdleFault, "line">) | null;
+  readonly begins: (FaultWords & Pick<IdleFault, "line">) | null;
   readonly ends: boolean;
 };
 

@@ -4,10 +4,10 @@ import { capitalized, listed } from "../../../base/words.ts";
 import type { Fault } from "../../../experiment/model.ts";
 import { adapterKind } from "../../../experiment/programs/adapter-kinds.ts";
 import { faultSentence, healSentence } from "../../../experiment/report/fault-words.ts";
-import type { NodeFault } from "./kinds.ts";
+import type { FaultWords } from "./kinds.ts";
 
-/** The sentences for the start and the end of a fault. */
-export function wordsOf(fault: Fault, targets: readonly string[]): Pick<NodeFault, "kind" | "text" | "endText"> {
+/** The sentences for the start and the end of a fault, and its targets. */
+export function wordsOf(fault: Fault, targets: readonly string[]): FaultWords {
   const kind = fault.kind === "adapter" ? adapterKind(fault.name) : fault.kind;
   const names = listed(targets);
   // A node's name keeps its case.
@@ -15,9 +15,11 @@ export function wordsOf(fault: Fault, targets: readonly string[]): Pick<NodeFaul
   if (fault.kind === "bit-rot" || fault.kind === "lost-flush") {
     const damage = kind === "bit-rot" ? "a bit flips in a file" : "a file is cut short";
     const endText = healSentence({ ...fault, kind: "crash" }, targets);
-    return { kind, text: `On ${names}, the server is killed, and ${damage}.`, endText };
+    return { kind, text: `On ${names}, the server is killed, and ${damage}.`, endText, targets };
   }
-  return { kind, text: sentence(faultSentence(fault, targets)), endText: sentence(healSentence(fault, targets)) };
+  const [text, endText] = [sentence(faultSentence(fault, targets)), sentence(healSentence(fault, targets))];
+  const isOfServices = kind === "disconnect" || kind === "reset";
+  return { kind, text, endText, targets, ...(isOfServices && { apartFromServices: targets }) };
 }
 
 /** The sentence for a partition into two groups. */

@@ -9,7 +9,7 @@ test("given a node that refuses many requests alike, then the story has the firs
     refused("n1", 12),
     refused("n1", 13),
   ];
-  const steps = texts.map((text, atUs) => ({ atUs, text, isRequest: atUs > 0 }));
+  const steps = texts.map((text, atUs) => ({ atUs, text, kind: atUs === 0 ? undefined : atUs < 5 ? "n0" : "n1" }));
   expect(foldRequests(steps).map(({ text }) => text)).toEqual([
     "n0 leads term 1.",
     refused("n0", 8),

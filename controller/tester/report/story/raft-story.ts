@@ -14,6 +14,8 @@ export type StoryStep = {
   readonly text: string;
   readonly report?: RaftReport;
   readonly isRequest?: true;
+  /** Equal for requests that differ only in their values. */
+  readonly kind?: string | undefined;
 };
 
 /**
@@ -65,11 +67,10 @@ function withoutMiddle(steps: readonly StoryStep[], isCause: (step: StoryStep) =
 
 /** Replaces the repetitions of a client's request, which differ only in their values, by one step. */
 export function foldRequests(steps: readonly StoryStep[]): readonly StoryStep[] {
-  const kindOf = ({ text }: StoryStep): string => text.replace(/"[^"]*"/, (request) => request.replaceAll(/\d+/g, ""));
   const runs: StoryStep[][] = [];
   for (const step of steps) {
     const run = runs.at(-1);
-    if (step.isRequest && run?.[0] !== undefined && kindOf(run[0]) === kindOf(step)) run.push(step);
+    if (step.kind !== undefined && run?.[0]?.kind === step.kind) run.push(step);
     else runs.push([step]);
   }
   return runs.flatMap((run) => {

@@ -35,6 +35,7 @@ export type StorySource = {
 };
 
 const storyLinesMax = 24;
+const rulesOnSnapshots = [rules.apply, rules.once, rules.compact, rules.snapshot];
 
 export function storyOf({ result, judged, story }: StorySource): Story {
   if (story !== undefined) return story;
@@ -45,7 +46,8 @@ export function storyOf({ result, judged, story }: StorySource): Story {
   if (violation === null && stage === undefined) return { ...explain(wrong, result), steps: [] };
   const rule = violation?.rule ?? (failure === null ? wordedFor(library, rules.read) : null);
   // The earlier stages have passed, so the snapshots are the likelier cause.
-  const blamesSnapshots = stage?.stageCase.stage === "snapshot" && rule !== null && !/snapshot/i.test(rule);
+  const isOfSnapshots = rulesOnSnapshots.some((each) => rule?.includes(wordedFor(library, each)));
+  const blamesSnapshots = stage?.stageCase.stage === "snapshot" && rule !== null && !isOfSnapshots;
   const advice = blamesSnapshots ? `${wordedFor(library, rules.snapshot)} ${rule}` : rule;
   return { messages: [], advice, steps: raftStory(result, violation, wrong.calls) };
 }

@@ -139,7 +139,14 @@ export class DiskFaults {
     const text = `${node} ${kind === "crash" ? "is killed" : "loses its power"} ${when}.`;
     const fields = { at: formatDurationUs(atUs), node, fault: kind, after, ...(skip > 0 && { skip }) };
     this.drawn.push({ list: "stops", kind, text, fields });
-    this.faults.push({ kind, text, endText: `${node} starts again.`, fromUs: atUs, toUs: atUs + restartUs });
+    this.faults.push({
+      kind,
+      text,
+      endText: `${node} starts again.`,
+      targets: [node],
+      fromUs: atUs,
+      toUs: atUs + restartUs,
+    });
     this.#stopAndRestart(node, kind, label);
     return true;
   }

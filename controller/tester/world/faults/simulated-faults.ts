@@ -82,8 +82,8 @@ export class SimulatedFaults {
     const { nowUs } = this.#world;
     for (const action of actions) this.#executor.carryOut(action, nowUs - this.#zeroUs);
     if (begins !== null) {
-      const { kind, text, endText } = begins;
-      this.#faults.set(id, { kind, text, endText, fromUs: nowUs, toUs: this.#zeroUs + this.plan.endUs });
+      const { line: _, ...words } = begins;
+      this.#faults.set(id, { ...words, fromUs: nowUs, toUs: this.#zeroUs + this.plan.endUs });
     }
     const fault = this.#faults.get(id);
     if (ends && fault !== undefined) this.#faults.set(id, { ...fault, toUs: nowUs });
