@@ -60,6 +60,7 @@ export const gate: readonly Group[] = [
       "controller/cli/tester/built-in-services",
       "controller/cli/tester/own-files",
       "controller/cli/tester/bench-trouble",
+      "controller/cli/tester/reports",
       "controller/tester/programs/guard/file-judge",
       "controller/course/any-language/go",
       "controller/tester/programs/go-overlay",

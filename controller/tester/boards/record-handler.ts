@@ -108,7 +108,9 @@ export class RecordHandler {
         // A server that is missing, or slow to start, is not wrong.
         throw hasNetwork && (record.isLate === true || !this.#ready.has(node))
           ? unstartedServer(node, record, this.logLines, isHttp)
-          : new (record.isLate === true ? Runaway : NodeFailure)(record.failure.message, record.failure.lastErrors);
+          : new (record.isLate === true ? Runaway : NodeFailure)(record.failure.message, record.failure.lastErrors).of(
+              node,
+            );
       case "overrun":
         throw new BenchFailure(record.reason);
       case "connection":

@@ -126,7 +126,7 @@ export class Clients {
       throw new NodeFailure(
         `${src} answered request ${open.id} of ${client} without "in_reply_to": ${open.id}, in ${stringifyExact(body)}. ` +
           `Copy "msg_id" from the request into "in_reply_to".`,
-      );
+      ).of(src);
     }
     const outcome = open && this.#workload.http?.outcomeOf(open.body, null);
     this.#complete(client, null, outcome ?? "info");
@@ -170,16 +170,16 @@ export function readAnswer(
   if (answer.type === "error") {
     // Maelstrom's library for Go omits the code 0.
     const code: unknown = answer["code"] ?? errorCodes.timeout;
-    if (typeof code !== "number") throw new NodeFailure(`${shown()}. The "code" of an error must be a number.`);
+    if (typeof code !== "number") throw new NodeFailure(`${shown()}. The "code" of an error must be a number.`).of(src);
     const answering = workload.answeringErrors?.["*"] ?? workload.answeringErrors?.[type];
     if (answering?.includes(code) === true) return { answer, outcome: "ok" };
     return { answer, outcome: isDefinite(code) ? "fail" : "info" };
   }
   if (answer.type !== `${type}_ok`) {
-    throw new NodeFailure(`${shown()}. The type of the answer must be "${type}_ok" or "error".`);
+    throw new NodeFailure(`${shown()}. The type of the answer must be "${type}_ok" or "error".`).of(src);
   }
   const problem = answerProblem(answer, fields);
-  if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`);
+  if (problem !== null) throw new NodeFailure(`${shown()}. The answer ${problem}.`).of(src);
   return { answer, outcome: "ok" };
 }
 

@@ -12,8 +12,10 @@ export type Ending =
   | { readonly kind: "exited"; readonly status: number | null; readonly signal: string | null }
   | { readonly kind: "endless" };
 
-/** The details of a failure for other code. They are neither stored nor printed, so a run on boards has none. */
+/** The details of a failure for other code. A run on boards has only the node. */
 export type FailureFacts = {
+  /** Missing unless one node has failed. */
+  readonly node?: string;
   readonly ending?: Ending;
   /** The message without its last sentences, for a report that has the details itself. */
   readonly summary?: string;
@@ -25,12 +27,18 @@ export class NodeFailure extends Error {
   /** The last lines that the program wrote to standard error, or where it threw an error. Its process adds them. */
   lastErrors: readonly string[];
   /** Private, since a run's events hold the public fields. */
-  readonly #facts: FailureFacts;
+  #facts: FailureFacts;
 
   constructor(message: string, lastErrors: readonly string[] = [], facts: FailureFacts = {}) {
     super(message);
     this.lastErrors = lastErrors;
     this.#facts = facts;
+  }
+
+  /** Notes whose failure this is. */
+  of(node: string): this {
+    this.#facts = { ...this.#facts, node };
+    return this;
   }
 
   /** The failure as plain data. */
@@ -50,10 +58,11 @@ export class Runaway extends NodeFailure {
 export class EndlessTurn extends Runaway {
   /** @param sign What it does instead, as in "it has computed for 10 s". */
   constructor({ node, message, isFirst }: BegunTurn, sign: string) {
-    const input = message?.src === "bench" ? "an event of a socket" : `the message ${excerpt(stringifyExact(message))}`;
-    const cause = message === null ? "a timer" : input;
-    const work = isFirst ? "its start" : `its work on ${cause}`;
-    super(`${node} does not finish ${work}: ${sign}. Is there an endless loop?`, [], { ending: { kind: "endless" } });
+    // A turn without a message may be for a timer, or continue the work on an earlier request. The report names those.
+    const cause =
+      message === null || message.src === "bench" ? "" : ` on the message ${excerpt(stringifyExact(message))}`;
+    const text = `${node} does not finish ${isFirst ? "its start" : `its work${cause}`}: ${sign}. Is there an endless loop?`;
+    super(text, [], { node, ending: { kind: "endless" } });
   }
 }
 
@@ -63,7 +72,7 @@ export function silence(node: string, request: string, waitedUs: number): Runawa
     `${node} did not answer "${request}" within ${waitedUs / 1_000_000} s. A node reads one message from each line of standard ` +
       `input, and answers "${request}" with "${request}_ok". Is there an endless loop before that? If it prints an answer, does the ` +
       "language keep output until a buffer is full? Then flush it after each line.",
-  );
+  ).of(node);
 }
 
 /** The failure of a node that sends a message to a name that does not exist. */
@@ -71,7 +80,7 @@ export function unknownReceiver(by: string, message: Message, nodes: readonly st
   return new NodeFailure(
     `${by} sent a message to "${message.dest}", which does not exist: ${stringifyExact(message)}. ` +
       `There are the nodes ${nodes.join(", ")}, the clients that sent requests, and the services lin-kv, seq-kv, lww-kv and lin-tso.`,
-  );
+  ).of(by);
 }
 
 /** Thrown if a program cannot keep virtual time. The message is the reason, as part of a sentence. */

@@ -4,6 +4,7 @@ import { suspectStops } from "./disk-story.ts";
 import { evidenceOf } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { caveatsOf, figuresOf, type ReportedRun, withTotals } from "./figures.ts";
+import { lastInputsOf } from "./last-inputs.ts";
 import { storyOf } from "./story/story.ts";
 
 /** The verdict with its reasons and figures. */
@@ -15,15 +16,20 @@ export function testDocument(reported: ReportedRun) {
     verdict: judged.verdict,
     lostWrites: judged.lostWrites ?? null,
     hangingRequests: judged.hangingRequests ?? null,
-    promises: judged.promises.map(({ name, verdict, reason, calls, diagram, deadEnd }) => ({
+    promises: judged.promises.map(({ name, verdict, reason, calls, diagram, wrong, deadEnd }) => ({
       name,
       verdict,
       reason,
       calls,
       diagram,
+      wrong,
       deadEnd,
     })),
-    failure: result.failure && { message: result.failure.message, lastErrors: result.failure.lastErrors },
+    failure: result.failure && {
+      message: result.failure.message,
+      lastErrors: result.failure.lastErrors,
+      ...(lastInputsOf(result) ?? { node: null, atUs: null, requests: [], lastMessage: null }),
+    },
     explanation: testExplanationOf(reported),
     advice,
     story: messages,

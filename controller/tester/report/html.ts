@@ -21,13 +21,15 @@ import type { DiskStop } from "../world/disk/node-directory.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
-import { caveatsOf, figuresOf, milliseconds, type ReportedRun } from "./figures.ts";
+import { caveatsOf, figuresOf, milliseconds, type ReportedRun, withTotals } from "./figures.ts";
+import { lastInputsOf, lastInputsText } from "./last-inputs.ts";
 import { logsHtml } from "./logs.ts";
 import { testPlots } from "./plots.ts";
 import { faultLines } from "./reported-story.ts";
 import { flightRemark, lossReasons, repeatsText } from "./story/flight-text.ts";
 import type { ShownFlight } from "./story/service-exchanges.ts";
 import { type Story, storyOf } from "./story/story.ts";
+import { summaryLines } from "./summary.ts";
 
 type ReportInputs = Readonly<{ name: string; startedAt: string; commandLine: string; workload?: string }>;
 
@@ -36,11 +38,14 @@ export function renderTestReport(
   reported: ReportedRun,
   { name, startedAt, commandLine, workload }: ReportInputs,
 ): string {
-  const { result, judged, seed, realTime, shrunk } = reported;
+  const { result, judged, seed, runs, realTime, shrunk, series } = reported;
+  const whole = withTotals(reported);
+  const isJoined = series?.joined !== undefined && runs > 1;
   const facts: readonly Row[] = [
     ...(judged.lostWrites === undefined ? [] : [["lost writes", String(judged.lostWrites)] as const]),
     ["nodes", String(result.nodes.length)],
-    ["seed", String(seed)],
+    ...(runs > 1 ? [["runs", String(runs)] as const] : []),
+    [isJoined ? "seed of the stored run" : "seed", String(seed)],
     ...(shrunk === undefined ? [] : [["shrunk from", sizeText(shrunk.from)] as const]),
     ["time", realTime === null ? "virtual" : "real"],
     ...(realTime === null ? [["fingerprint", result.fingerprint] as const] : []),
@@ -54,14 +59,20 @@ export function renderTestReport(
   const { advice, messages, steps } = storyOf(reported);
   const { atUs = null, text = "" } =
     judged.violation === null ? (explanation?.observed ?? {}) : { ...judged.violation, text: judged.violation.problem };
-  const evidence = evidenceRows(result).map(([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`);
+  const evidence = evidenceRows(whole.result).map(
+    ([label, what]) => markup`<tr><td>${label}</td><td>${what}</td></tr>`,
+  );
+  const figures = markup`<section><h2>Figures</h2>${figuresTable(whole)}</section>`;
+  const inputs = lastInputsText(lastInputsOf(result));
   // The page of a failure with a model file is its best explanation, so it comes first.
   const isPageFirst = workload === "model" && judged.verdict === "invalid";
   const content = markup`${isPageFirst ? trusted(framePlace) : null}
-${factsHtml(facts, caveatsOf(reported))}
+<p>${summaryLines(reported).join(" ")}</p>
+${factsHtml(facts, caveatsOf(whole))}
 ${explanationHtml(explanation)}
-<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${orders}${advice === null ? null : markup`<p>${advice}</p>`}</section>
+<section><h2>Guarantees</h2><ul class="expectations">${promises}</ul>${inputs === "" ? null : markup`<p>${inputs}</p>`}${orders}${advice === null ? null : markup`<p>${advice}</p>`}</section>
 ${evidence.length === 0 ? null : markup`<section><h2>What the verdict rests on</h2><table class="evidence">${evidence}</table></section>`}
+${isJoined ? markup`${figures}<p>The rest of this page shows only one of the ${runs} runs: the stored one, with seed ${seed}.</p>` : null}
 ${stepsHtml(steps)}
 ${lastErrors(reported)}
 ${suspectStops(reported).map(diskHtml)}
@@ -70,8 +81,8 @@ ${messages.length === 0 ? null : markup`<section class="${isPageFirst ? "still" 
 ${logsHtml(result, atUs === null ? null : { atUs, text })}
 ${testPlots(reported)}
 <div class="columns">
-<section><h2>Faults</h2>${faults(reported)}</section>
-<section><h2>Figures</h2>${figuresTable(reported)}</section>
+<section><h2>${isJoined ? "Faults of the stored run" : "Faults"}</h2>${faults(reported)}</section>
+${isJoined ? null : figures}
 </div>`;
   return reportPage(name, commandLine, judged.verdict, content);
 }

@@ -3,21 +3,21 @@
 import { printable, printableLines } from "../../../device/printable.ts";
 import type { Paint } from "../../base/paint.ts";
 import type { Quantiles } from "../../base/quantiles.ts";
-import { count, grouped, seconds } from "../../base/words.ts";
+import { count, seconds } from "../../base/words.ts";
 import type { VerdictName } from "../../check/check.ts";
-import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import { explanationLines, outcomesText, verdictWord, wrapped } from "../../experiment/report/text.ts";
+import { explanationLines, verdictWord, wrapped } from "../../experiment/report/text.ts";
 import { bodyText } from "../clients/body-text.ts";
 import type { RecordedRun } from "../run/result.ts";
-import { sizeText } from "../shrink/variant.ts";
 import { diskLines, diskTitle, suspectStops } from "./disk-story.ts";
 import { evidenceRows } from "./evidence.ts";
 import { testExplanationOf } from "./explanation.ts";
 import { caveatsOf, figuresOf, milliseconds, type ReportedRun, type StageOutcome, withTotals } from "./figures.ts";
+import { lastInputsOf, lastInputsText } from "./last-inputs.ts";
 import { faultLines } from "./reported-story.ts";
 import { flightRemark, lossReasons, repeatsText } from "./story/flight-text.ts";
 import type { ShownFlight } from "./story/service-exchanges.ts";
 import { type Story, storyOf } from "./story/story.ts";
+import { summaryLines } from "./summary.ts";
 
 /** The verdict, each promise, and the messages that show what went wrong. */
 export function testText(
@@ -29,11 +29,7 @@ export function testText(
   const { messages, steps, advice } = storyOf(reported);
   const whole = withTotals(reported);
   const figures = figuresOf(whole);
-  const lines = [
-    `${verdictWord(verdict, paint)}  ${stallsOf(result)}${summaryOf(reported, figures)}`,
-    ...originLines(reported),
-    "",
-  ];
+  const lines = [`${verdictWord(verdict, paint)}  ${summaryLines(reported).join("\n")}`, ""];
   const width = Math.max(...promises.map(({ name }) => name.length));
   for (const { name, verdict: each, reason } of promises) {
     for (const [at, part] of wrapped(reason, Math.max(40, columns - width - 5)).entries()) {
@@ -46,6 +42,8 @@ export function testText(
   lines.push(...explanationLines(testExplanationOf(reported), columns));
   const { lastErrors } = result.failure ?? { lastErrors: [] };
   if (lastErrors.length > 0) lines.push("", ...lastErrors.map((line) => `    ${paint("dim", printableLines(line))}`));
+  const inputs = lastInputsText(lastInputsOf(result));
+  if (inputs !== "") lines.push("", ...wrapped(inputs, columns - 1));
   for (const stop of suspectStops(reported)) {
     const shown = diskLines(stop).map(
       ({ atUs, text, isDamage }) => `${timeOf(atUs, paint)}  ${isDamage ? paint("red", text) : text}`,
@@ -84,45 +82,6 @@ function markOf(verdict: VerdictName, paint: Paint): string {
 }
 
 type Figures = ReturnType<typeof figuresOf>;
-
-function stallsOf(result: RecordedRun): string {
-  const { lostUs, sentence } = new MachineStalls(result);
-  return lostUs === 0 ? "" : `${sentence} `;
-}
-
-function summaryOf({ result, judged, seed, runs, series, stages }: ReportedRun, figures: Figures): string {
-  if (stages !== undefined && judged.verdict === "valid") {
-    const held = stages.filter(({ verdict }) => verdict === "valid");
-    return `${count(held.length, "stage")} held. The last run has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
-  }
-  if (result.stage !== undefined) {
-    const { stage } = result.stage.stageCase;
-    const which = judged.verdict === "valid" ? `${count(runs, "run")}; the last one` : "this run";
-    return `Stage ${stage}: ${which} has ${count(result.nodes.length, "node")} and ${count(result.faults.length, "fault")}.`;
-  }
-  const { requests, messagesBetweenNodes: messages } = figures;
-  const { lostWrites = 0, hangingRequests = 0 } = judged;
-  const parts = [
-    ...(lostWrites > 0 ? [`The final reads lack ${count(lostWrites, "acknowledged write")}`] : []),
-    `${count(requests, "request")} to ${count(result.nodes.length, "node")}: ${outcomesText(figures)}`,
-    ...(hangingRequests > 0 ? [`${count(hangingRequests, "request")} still hung at the end`] : []),
-    ...(result.hasNetwork === true || (messages === 0 && (result.backing ?? result.touches) !== undefined)
-      ? []
-      : [`${count(messages, "message")} between nodes`]),
-    ...(runs > 1 && series?.joined === undefined ? [`run ${runs}, with seed ${seed}`] : []),
-  ];
-  return result.nodes.length === 0 ? "The program did not start as a node." : `${parts.join("; ")}.`;
-}
-
-function originLines({ shrunk, seed, runs, series, judged }: ReportedRun): readonly string[] {
-  if (shrunk !== undefined) return [`Shrunk from the run with seed ${seed}, which had ${sizeText(shrunk.from)}.`];
-  if (series?.joined === undefined) return [];
-  const { of, firstSeed, virtualUs } = series;
-  const size = `${runs < of ? `${runs} of ` : ""}${count(of, "run")}, with ${grouped(virtualUs / 1_000_000)} s of virtual time`;
-  const next =
-    judged.verdict === "valid" ? `--seed ${firstSeed + of} tries ${of} more` : `The stored run has seed ${seed}`;
-  return [`These are the totals of ${size}. ${next}.`];
-}
 
 /** The figures by which efficiency is graded, under names close to Maelstrom's. */
 function costLines(figures: Figures, { hasNetwork }: RecordedRun): readonly string[] {

@@ -8,6 +8,7 @@ import { createRandom, type Random } from "../../../device/random.ts";
 import type { BegunTurn, StartNode } from "../../../sim/nodes/node-host.ts";
 import { type Flight, NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { createServices } from "../../../sim/nodes/services.ts";
+import type { Call } from "../../check/workloads/calls.ts";
 import { Clients } from "../clients/clients.ts";
 import { clientLimitIn } from "../clients/http/client-limits.ts";
 import { Load } from "../clients/load.ts";
@@ -256,7 +257,7 @@ export class Run {
     return {
       nodes,
       beganAtUs,
-      calls: load.calls,
+      calls: failure === null ? load.calls : [...load.calls, ...this.#openCalls()],
       unsentRequests: load.unsent,
       script: load.script,
       events: world.log,
@@ -283,6 +284,11 @@ export class Run {
       ...(!this.#settings.isRealTime && { isVirtualTime: true }),
       ...(this.#director !== null && { stage: this.#director.record }),
     };
+  }
+
+  /** Those of the history. One of them may have ended the run. */
+  #openCalls(): readonly Call[] {
+    return this.#clients.openCalls.filter(({ client, node }) => this.#preparerOf.get(node) !== client);
   }
 
   /** An experiment lists its stops at file operations. `--nemesis` draws them, until the time limit. */
@@ -390,11 +396,12 @@ export class Run {
 
 /** Converts an error that a process reported, or that an in-process program threw. */
 function failureOf(node: string, error: unknown): Error {
-  if (error instanceof NodeFailure || error instanceof OutsideWorld) return error;
-  if (error instanceof MalformedReport) return new NodeFailure(error.message);
+  if (error instanceof OutsideWorld) return error;
+  if (error instanceof NodeFailure) return error.of(node);
+  if (error instanceof MalformedReport) return new NodeFailure(error.message).of(node);
   const stack = error instanceof Error ? (error.stack ?? "") : "";
   const places = stack
     .split("\n")
     .filter((line) => /^\s+at /.test(line) && !/\/device\/node\/|\/sim\/|node:/.test(line.replaceAll("\\", "/")));
-  return new NodeFailure(`${node} threw an error, and so it died: ${messageOf(error)}`, places);
+  return new NodeFailure(`${node} threw an error, and so it died: ${messageOf(error)}`, places, { node });
 }

@@ -362,6 +362,7 @@ export class ProcessHost implements Host {
   }
 
   #fail(error: Error): void {
+    if (error instanceof NodeFailure) error.of(this.#start.id);
     this.#tools.transcript?.add({ kind: "failure", node: this.#start.id, problem: error.message });
     this.#process.kill();
     if (this.#open === null) this.#listener.onFailure(error);

@@ -43,6 +43,8 @@ const goReportLinesMax = 200;
 const goFatalStatuses = [2, 66];
 /** The first line of an exception in Node.js or Java. Its stack trace follows. */
 const exceptionHeadline = /^(\w*Error\b|Exception in thread )/;
+/** V8 prints this above a long stack trace of its own, and aborts. */
+const heapReport = /^FATAL ERROR: .*JavaScript heap out of memory/;
 /** How long a complete message may wait for its line break, which may come in a separate write. */
 const forLineBreak: Allowance = { computing: 3, working: 3, waiting: 3 };
 /** How long the pipes may stay open after the exit. A process that has left the group may hold them forever. */
@@ -83,6 +85,8 @@ export class Supervisor {
   #headline: string[] = [];
   /** The lines from the latest one with which Go begins the report of a fatal error. */
   #goReport: string[] = [];
+  /** V8's line on a full heap. */
+  #heapReport: string | null = null;
   #isOver = false;
   readonly #command: ProgramCommand;
   /** `null` unless the command may start daemons. */
@@ -132,9 +136,9 @@ export class Supervisor {
     child.once("exit", (code, signal) => {
       const report = (): void => {
         const why = command.isUnderGuard === true ? whyNotStarted(code, this.#lastErrors.at(-1)) : null;
-        this.#fail(
-          why === null ? exitFailure(name, code, signal, command) : startFailure(name, why, why.split(" ").at(-1)),
-        );
+        if (why !== null) this.#fail(startFailure(name, why, why.split(" ").at(-1)));
+        else if (this.#heapReport !== null) this.#fail(heapFailure(name, code, signal));
+        else this.#fail(exitFailure(name, code, signal, command));
       };
       // Its last output may still be in the pipes.
       child.once("close", report);
@@ -238,6 +242,7 @@ export class Supervisor {
       this.#lastOutput = [...this.#lastOutput, stable].slice(-lastErrorsMax);
       return;
     }
+    if (heapReport.test(stable)) this.#heapReport = stable;
     if (goHeadline.test(stable)) this.#goReport = [stable];
     else if (this.#goReport.length > 0 && this.#goReport.length < goReportLinesMax) this.#goReport.push(stable);
     this.#lastErrors = [...this.#lastErrors, stable];
@@ -257,8 +262,9 @@ export class Supervisor {
     }
   }
 
-  /** Go's reports are long, and have their cause at the beginning. */
+  /** The reports of Go and V8 are long, and have their cause at the beginning. */
   #lastLines(): readonly string[] {
+    if (this.#heapReport !== null) return [this.#heapReport];
     const hasGoDied = this.#goReport.length > 0 && goFatalStatuses.includes(this.#child.exitCode ?? 0);
     const folder = withUsersPaths(this.#command.folder + sep, this.#command).slice(0, -sep.length);
     const report = hasGoDied ? readGoReport(this.#goReport, folder) : null;
@@ -326,6 +332,11 @@ function exitFailure(
   const summary = `${name} ended by itself${howItEnded(status, signal, command)}`;
   const message = signal === null && status !== 0 ? `${summary} Its last output on standard error follows.` : summary;
   return new NodeFailure(message, [], { ending: { kind: "exited", status, signal }, summary });
+}
+
+function heapFailure(name: string, status: number | null, signal: NodeJS.Signals | null): NodeFailure {
+  const message = `${name} ended, because its JavaScript heap ran full. Does a list or a cache grow without end? If not, raise --max-old-space-size.`;
+  return new NodeFailure(message, [], { ending: { kind: "exited", status, signal } });
 }
 
 function howItEnded(
