@@ -9,6 +9,7 @@ import type { StoredRecords, Walkthrough } from "../../tester/report/walkthrough
 import { walkthroughOf } from "../../tester/report/walkthrough/walkthrough.ts";
 import type { LogLine } from "../../tester/run/result.ts";
 import { parseLines, type StoredTestRun } from "../stored-run.ts";
+import { withFactsAsFields } from "./earlier-verdict.ts";
 
 type StoredVerdict = Omit<StoredRecords, "command" | "events" | "calls" | "logLines"> &
   Partial<Pick<ReturnType<typeof testDocument>, "violation">>;
@@ -28,5 +29,5 @@ export function storedWalkthroughOf(testRun: StoredTestRun): Walkthrough | null 
   const events = parseLines<NodeEvent>(testRun, "events").toSorted((one, other) => one.atUs - other.atUs);
   if (!events.some(({ kind }) => kind === "starts")) return null;
   const logLines = parseLines<LogLine>(testRun, "logs");
-  return walkthroughOf({ ...verdict, command: words.join(" "), events, calls, logLines });
+  return walkthroughOf(withFactsAsFields({ ...verdict, command: words.join(" "), events, calls, logLines }));
 }

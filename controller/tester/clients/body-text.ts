@@ -20,6 +20,11 @@ export function httpText(body: Body): string | null {
   return `${body["method"]} ${body["path"]}${status}${contentText(body)}`;
 }
 
+/** An HTTP response without its request: `200 {"id":1}`. */
+export function responseText(response: Body): string {
+  return `${response["status"]} ${contentText(response).trimStart()}`.trimEnd();
+}
+
 /** A command or a reply, with its UUIDs and other long tokens abbreviated. */
 export function backingPartText(text = ""): string {
   return printable(text).replaceAll(/\b([\da-f]{4})[\da-f-]{20,}([\da-f]{4})\b/gi, "$1…$2");

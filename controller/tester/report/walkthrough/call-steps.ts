@@ -2,11 +2,12 @@
 
 import { stringifyExact } from "../../../../device/node/exact-json.ts";
 import type { Body } from "../../../../device/node/message.ts";
+import { printable } from "../../../../device/printable.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import { seconds, shortened } from "../../../base/words.ts";
 import type { Call } from "../../../check/workloads/calls.ts";
 import { isHttpRequest, isHttpResponse } from "../../../check/workloads/http-calls.ts";
-import { bodyText } from "../../clients/body-text.ts";
+import { bodyText, responseText } from "../../clients/body-text.ts";
 import { lossReasons } from "../story/flight-text.ts";
 import type { Focus } from "./focus.ts";
 import type { Step, StoredRecords } from "./model.ts";
@@ -39,10 +40,7 @@ export function callSteps({ events }: StoredRecords, focus: Focus, calls: readon
 
 /** An answer without the request that it repeats: `200 {"id":1}`. */
 export function answerText(request: Body, answer: Body): string {
-  if (isHttpResponse(answer)) {
-    const { method, path } = answer;
-    return bodyText(answer, textLengthMax).replace(`${method} ${path} → `, "").replace("  ", " ");
-  }
+  if (isHttpResponse(answer)) return shortened(printable(responseText(answer)), textLengthMax);
   return isHttpRequest(request) ? String(answer["text"]) : bodyText(answer, textLengthMax);
 }
 
@@ -107,9 +105,8 @@ function lateSteps(call: Call, last: Flight | undefined): readonly Step[] {
 
 /** The model's state after a call that may have changed it. */
 function modelRemarks(call: Call, { promise, calls }: Focus): readonly string[] {
-  const note = promise?.deadEnd?.notes[calls.indexOf(call)] ?? "";
-  const isChange = !isRead(call) && !call.isFinal && note.startsWith("state") && note !== "state unchanged";
-  return isChange ? [`the model's ${note.replace("state ", "state is now ")}`] : [];
+  const change = promise?.deadEnd?.changes?.[calls.indexOf(call)];
+  return change == null || isRead(call) || call.isFinal ? [] : [`then the model has ${change}`];
 }
 
 function isRead({ request }: Call): boolean {

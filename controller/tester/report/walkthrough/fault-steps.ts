@@ -31,11 +31,11 @@ export function faultSteps(
   const { diskStops = [], events } = records;
   const hasSockets = events.some((event) => event.kind === "message" && isOfSocket(event));
   return faults.flatMap((fault): Step[] => {
-    const { kind, text, endText, fromUs, toUs } = fault;
+    const { kind, text, endText, fromUs, toUs, targets = [] } = fault;
     const [from = ""] = [
-      ...namesIn(text).filter((name) => nodes.includes(name)),
       // In real time, no traffic shows their names.
       ...(kind === "failover" ? [...services, "services"] : []),
+      ...targets.flatMap((target) => nodes.filter((node) => isAt(node, target, nodes))),
       ...nodes,
     ];
     const common = { from, remarks: [], role: "cause" } as const;
@@ -49,13 +49,13 @@ export function faultSteps(
 }
 
 /** Whether a fault has caused this stop. */
-export function isStopOf({ text, fromUs }: NodeFault, { node, atUs }: DiskStop): boolean {
-  return Math.abs(atUs - fromUs) <= stopSlackUs && namesIn(text).includes(node);
+export function isStopOf({ targets = [], fromUs }: NodeFault, { node, atUs }: DiskStop): boolean {
+  return Math.abs(atUs - fromUs) <= stopSlackUs && targets.includes(node);
 }
 
-/** A fault is recorded as a sentence. It names nodes, or cables such as `n0-n1`. */
-function namesIn(sentence: string): readonly string[] {
-  return sentence.split(/[\s,.:]+/).flatMap((word) => [word, ...word.split("-")]);
+/** Whether a target is this node, or one of its cables. */
+function isAt(node: string, target: string, nodes: readonly string[]): boolean {
+  return target === node || nodes.some((peer) => cableBetween(node, peer) === target);
 }
 
 export function periodsOf(events: readonly NodeEvent[], nodes: readonly string[]): readonly Period[] {
@@ -79,14 +79,13 @@ export function periodsOf(events: readonly NodeEvent[], nodes: readonly string[]
   return [...stops, ...[...together.values()].flatMap((each) => cutPeriods(each, nodes))];
 }
 
-/** The events lack the faults of backing services, so their periods come from the sentences. */
+/** The events lack the faults of backing services. */
 export function servicePeriodsOf(faults: readonly NodeFault[], { nodes, services }: Places): readonly Period[] {
-  return faults.flatMap(({ kind, text, fromUs, toUs }): Period[] => {
+  return faults.flatMap(({ kind, apartFromServices = [], fromUs, toUs }): Period[] => {
     if (kind === "failover") return services.map((node) => ({ node, kind: "cut", label: kind, fromUs, toUs }));
-    const sentence = text.split(". ").find((each) => each.includes("backing services")) ?? "";
     const label = kind === "reset" ? "resets" : `cut off from ${services.join(", ") || "services"}`;
     return nodes.flatMap((node) =>
-      namesIn(sentence).includes(node) ? { node, kind: "cut", label, fromUs, toUs } : [],
+      apartFromServices.includes(node) ? { node, kind: "cut", label, fromUs, toUs } : [],
     );
   });
 }

@@ -46,7 +46,7 @@ function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: rea
   const { kind, node, promise, endUs } = focus;
   if (failure !== null) {
     const lines = failure.lastErrors.filter((line) => !isRuntimeFrame(line));
-    const got = { title: `The last output of ${node}`, texts: [[printableLines(lines.join("\n"))]] };
+    const got = { title: `The last output of ${node || "the program"}`, texts: [[printableLines(lines.join("\n"))]] };
     const contrast = lines.length === 0 ? null : { got, expected: null };
     return { headline: first?.reason ?? failure.message, remarks: [], contrast };
   }
@@ -80,10 +80,8 @@ function plainContrast(title: string, got: readonly string[], expected: string):
   };
 }
 
-function contrastOf(call: Call, { deadEnd, diagram = "" }: Judged): Contrast {
-  // Runs of earlier releases have the expected answers only in the picture, where they may be shortened.
-  const [, pictured] = /^✗.*? {2}expected (.*?)(?: {2}|$)/m.exec(diagram) ?? [];
-  const expected = deadEnd?.expected ?? (pictured === undefined ? [] : [pictured]);
+function contrastOf(call: Call, { deadEnd }: Judged): Contrast {
+  const expected = deadEnd?.expected ?? [];
   const got = deadEnd?.got ?? answerText(call.request, call.answer ?? {});
   const [closest = got] = expected;
   const more = deadEnd?.moreExpected ?? 0;
@@ -105,7 +103,8 @@ function circumstances(
   const { kind, endUs } = focus;
   const [call] = focus.wrong;
   const faults = records.faults.filter(({ fromUs }) => fromUs <= endUs);
-  const [, waited] = /repeated for ([\d.]+ s)/.exec(focus.promise?.reason ?? "") ?? [];
+  const isAfterFaults = kind === "answer" && call?.isFinal === true && faults.length > 0;
+  const calmUs = endUs - Math.max(...faults.map(({ toUs }) => toUs));
   const isHttp = records.calls.some(({ request }) => isHttpRequest(request));
   const overlaps = (one: Call) =>
     brief.calls.some(
@@ -113,7 +112,7 @@ function circumstances(
     );
   const isRace = kind === "answer" && faults.length === 0 && brief.calls.some((one) => !one.isFinal && overlaps(one));
   const sentences = [
-    kind === "answer" && call?.isFinal && waited && `This final read was repeated for ${waited}, and stayed wrong.`,
+    isAfterFaults && calmUs > 0 && `This final read was still wrong ${seconds(calmUs)} after the last fault.`,
     kind !== "none" && faults.length === 0 && "There was no fault.",
     // Nodes with a backing service need not talk to each other.
     services.length === 0 ? silenceOf(records, focus) : records.advice,

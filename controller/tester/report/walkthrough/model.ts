@@ -18,13 +18,23 @@ export type StoredRecords = {
   readonly logLines: readonly LogLine[];
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
-  readonly failure: { readonly message: string; readonly lastErrors: readonly string[] } | null;
+  readonly failure: StoredFailure | null;
   readonly faults: readonly NodeFault[];
   readonly seed: number;
   readonly time: "virtual" | "real";
   readonly advice?: string | null;
   readonly diskStops?: readonly DiskStop[];
   readonly shrunkFrom?: RunSize | null;
+  /** Those of the test. */
+  readonly runs?: number;
+};
+
+/** See `LastInputs`. */
+export type StoredFailure = {
+  readonly message: string;
+  readonly lastErrors: readonly string[];
+  readonly node?: string | null;
+  readonly requests?: readonly Call[];
 };
 
 export type Walkthrough = {

@@ -84,6 +84,7 @@ test("only the detailed steps have the log lines of other requests", () => {
 
 test("the finding names the long silence, and what the steps omit", () => {
   expect(finding.remarks).toEqual([
+    "This final read was still wrong 214.89 s after the last fault.",
     "No message from another node reached n1 after 50.05 s.",
     "The steps omit 499 requests and some messages between nodes.",
   ]);

@@ -16,7 +16,7 @@ import { linesAbout, withLogs } from "./step-logs.ts";
 const promptUs = 10_000;
 
 export function walkthroughOf(records: StoredRecords): Walkthrough {
-  const { command, verdict, events, logLines, seed, time, shrunkFrom } = records;
+  const { command, verdict, events, logLines, seed, time, shrunkFrom, runs = 1 } = records;
   const nodes = [...new Set(events.flatMap((event) => (event.kind === "starts" ? event.node : [])))].sort(byName);
   const services = servicesIn(events.filter((event) => event.kind === "message"));
   const places = { nodes, services };
@@ -30,6 +30,7 @@ export function walkthroughOf(records: StoredRecords): Walkthrough {
     facts: [
       count(nodes.length, "node"),
       ...services,
+      ...(runs > 1 ? [`one of ${runs} runs`] : []),
       `seed ${seed}`,
       `${time} time`,
       ...(shrunkFrom == null ? [] : [`shrunk from ${sizeText(shrunkFrom)}`]),
@@ -52,7 +53,7 @@ function stepsOf(records: StoredRecords, places: Places, focus: Focus, choice: C
     ...serviceSteps(records, focus, choice),
     ...messageSteps(records, focus, choice, anchors, services),
   ];
-  const steps = [...anchors, ...messages, ...lastSteps(focus)]
+  const steps = [...anchors, ...messages, ...lastSteps(focus, nodes)]
     .filter(({ atUs }) => atUs <= focus.endUs)
     .sort((one, other) => one.atUs - other.atUs);
   const lines = choice.isBrief ? linesAbout(choice.calls, records) : records.logLines;
@@ -81,9 +82,9 @@ function isPromptReply({ exchange, to, role, loss, atUs, arrivedUs = atUs }: Ste
 }
 
 /** The step of a failure that is no response. */
-function lastSteps({ kind, node, endUs }: Focus): readonly Step[] {
-  const step = { atUs: endUs, kind: "failure", from: node, remarks: [], role: "wrong" } as const;
-  if (kind === "program") return [{ ...step, text: `${node} fails.`, label: "fails" }];
+function lastSteps({ kind, node, endUs }: Focus, [first = ""]: readonly string[]): readonly Step[] {
+  const step = { atUs: endUs, kind: "failure", from: node || first, remarks: [], role: "wrong" } as const;
+  if (kind === "program") return [{ ...step, text: `${node || "The program"} fails.`, label: "fails" }];
   if (kind === "hang") return [{ ...step, text: `The run ends, and ${node} has not answered.`, label: "no answer" }];
   return [];
 }
