@@ -39,7 +39,7 @@ async function testOf({ model, command, source }: ReturnType<typeof programs.ser
   if (out === "") throw new Error(err);
   const read = (name: string) => readFileSync(join(folder, "runs/latest", name), "utf8");
   const inOneLine = (text: string) => text.replaceAll(/\s+/g, " ");
-  const html = read("report.html").replaceAll(/<\/?span[^>]*>/g, "");
+  const html = read("report.html").replaceAll(/<\/?no-break>/g, "");
   return {
     terminal: inOneLine(out),
     report: inOneLine(html.replaceAll(/<(script|style).*?<\/\1>|<[^>]*>/gs, " ")),
