@@ -120,9 +120,6 @@ export const requestScriptSchema = z.object({
       doubts: z.array(z.array(z.array(amount)).nullable()),
     })
     .optional(),
-  baseline: z
-    .array(z.object({ kind: z.string(), nodes: amount, steadyNodes: amount, isFinal: z.literal(true).optional() }))
-    .optional(),
   variant: variant.optional(),
   draw: draw.optional(),
 });

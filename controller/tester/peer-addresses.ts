@@ -7,9 +7,12 @@
 
 import { plannedKinds } from "./plan/faults/nemesis.ts";
 import type { TestSettings } from "./plan/settings.ts";
+import { voiding } from "./programs/doubt.ts";
 import { forwardedAddresses, localAddresses } from "./programs/local-ports.ts";
 import type { ReportedRun } from "./report/figures.ts";
 import type { RealSetup } from "./run/real-network.ts";
+import { withDoubts } from "./run/result.ts";
+import { applyDoubts } from "./verdict/doubts.ts";
 import { isBetweenNodes } from "./verdict/fault-reach.ts";
 import type { JudgedRun } from "./verdict/judge.ts";
 
@@ -46,10 +49,8 @@ export async function runWithPeers(settings: TestSettings, { runAll, runCalm }: 
   const doubt = `${forwardedPeers.advertiser} sends addresses to its peers, but each node has other ones, those of its forwarders. ${advice}`;
   const direct = await runDirect(doubt);
   if (direct.judged.verdict === "invalid") return direct;
-  const promises = [
-    { name: "bench", verdict: "unknown", reason: `${failure} That may be no bug: ${doubt}.`, calls: [] } as const,
-  ];
-  return { ...direct, judged: { ...direct.judged, verdict: "unknown", promises } };
+  const result = withDoubts(direct.result, voiding(`${failure} That may be no bug: ${doubt}.`));
+  return { ...direct, result, judged: { ...direct.judged, verdict: "unknown", promises: applyDoubts([], result) } };
 }
 
 /** The reason of the first promise that is not kept. Faults that did not count are no failure of the program. */

@@ -1,24 +1,21 @@
 /** Executes the runs of a test, once its program is known to need virtual or real time. */
 
 import { runAllStages } from "./all-stages.ts";
-import { drawnKinds } from "./plan/faults/nemesis.ts";
 import type { StageName } from "./plan/stage-names.ts";
 import { voiding } from "./programs/doubt.ts";
 import { commandInStage } from "./programs/mit/build.ts";
 import { runBeforeEach } from "./programs/outside/before-each.ts";
 import { measureRun } from "./report/costs.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { measureBaseline } from "./run/baseline-run.ts";
 import { type ExecuteRun, executeRun, type NodeProgram, type RunTools } from "./run/execute.ts";
 import type { RecordedRun } from "./run/result.ts";
-import { comparison, isErratic, runAside, runSeed, type SeedParts, shrinkRun } from "./seeds/seed-run.ts";
+import { comparison, type SeedParts } from "./seeds/seed-run.ts";
+import { runSequence } from "./seeds/sequence.ts";
 import { runSeries } from "./seeds/series.ts";
 import type { RunSize } from "./shrink/variant.ts";
 import type { ShrinkParts } from "./shrink/variant-runs.ts";
 import { runStage } from "./stages/stage-runs.ts";
 import type { TestPlan, TestWatcher } from "./test-plan.ts";
-import { reachedFaults } from "./verdict/fault-reach.ts";
-import { kindsTried } from "./verdict/faults.ts";
 import { judgeRun, type RunDemands } from "./verdict/judge.ts";
 
 /** Runs the seeds or the stage on this machine. */
@@ -66,47 +63,28 @@ export function seedPartsOf(plan: TestPlan, execute: ExecuteRun, watcher: TestWa
 }
 
 /** Runs one seed after the other, with the same settings. */
-export async function runSeeds(
+export function runSeeds(
   plan: TestPlan,
   parts: SeedParts & Omit<ShrinkParts, "settings">,
   realTime: string | null,
   watcher: TestWatcher,
 ): Promise<ReportedRun> {
   const { demands, firstSeed, runs } = plan;
-  // A run in virtual time must follow from its seed alone.
-  const tried = realTime !== null && runs > 1 ? new Map<string, number>() : undefined;
-  const timed = { ...plan.settings, isRealTime: realTime !== null };
-  const baseline = await measureBaseline(timed, (calm) => runAside(calm, parts));
-  const reached = new Set<string>();
-  const hasRandomFaults = drawnKinds(timed).length > 0 && timed.swarm === undefined;
-  const forgoesSeries = realTime === null && demands.workload.isUserDefined === true && hasRandomFaults;
-  for (let number = 1; ; number += 1) {
-    watcher.onRun(number, runs);
-    const seed = firstSeed + number - 1;
-    const settings = { ...timed, baseline, seed, tried, reachedBefore: [...reached] };
-    const openJournal = () =>
+  return runSequence({
+    ...parts,
+    settings: { ...plan.settings, isRealTime: realTime !== null, onMessage: watcher.onMessage },
+    firstSeed,
+    runs,
+    realTime,
+    isRepetition: plan.isRepetition === true,
+    onRun: (number, of) => watcher.onRun(number, of),
+    onPassed: (run) => watcher.onPassed?.(run),
+    openJournal: (seed, number) =>
       watcher.openJournal?.(
         { ...withoutRecords(demands, seed, killed), realTime, runs: number },
         parts.tools.logFolder,
-      );
-    const first = await runSeed(
-      { ...settings, onMessage: watcher.onMessage },
-      { isFirst: number === 1, isLast: number === runs },
-      { ...parts, tools: { ...parts.tools, openJournal } },
-    );
-    const run = await shrinkRun(first, { ...parts, settings });
-    const measured = (): ReportedRun => ({
-      ...run,
-      runs: number,
-      realTime,
-      costs: measureRun(run.result, demands.workload),
-      ...(plan.series !== undefined && { isOnlyRun: true }),
-      ...(forgoesSeries && { forgoesSeries }),
-    });
-    if (number === runs || run.judged.verdict !== "valid" || isErratic(run)) return measured();
-    watcher.onPassed?.(measured());
-    if (realTime !== null) for (const kind of kindsTried({ faults: reachedFaults(run.result) })) reached.add(kind);
-  }
+      ),
+  });
 }
 
 /** A run that has recorded nothing. */

@@ -24,6 +24,8 @@ export type TestPlan = {
   readonly stage?: StagePlan | undefined;
   /** Whether a run in virtual time may be replaced by a smaller one that fails. Only for the requests of a model file. */
   readonly mayShrink?: boolean;
+  /** Set for a replay, which adds no further runs. */
+  readonly isRepetition?: true;
   /** In virtual time, replaces the single run of `settings` with a series of short ones. */
   readonly series?: SeriesPlan | undefined;
 };

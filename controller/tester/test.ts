@@ -20,7 +20,7 @@ import type { CapturedOutput } from "./programs/modules/captured-output.ts";
 import { type FunctionFile, tryInProcess, withCommand } from "./programs/modules/function-file.ts";
 import { namedServersOf, readOutsideVariables } from "./programs/outside/variables.ts";
 import type { ReportedRun } from "./report/figures.ts";
-import { noFaults } from "./run/baseline-run.ts";
+import { noFaults } from "./run/calm-run.ts";
 import { withPorts } from "./run/discover-ports.ts";
 import { type CommandProgram, type ExecuteRun, executeRun, type NodeProgram, type RunTools } from "./run/execute.ts";
 import { outsideService } from "./run/outside-service.ts";

@@ -143,11 +143,13 @@ describe.each([
   { run: "backing", content: "Redis, its faults, and response headers" },
   { run: "stage", content: "the steps unsaved, busy, drop and rewrite" },
 ])("given a run of 0efc8188 with $content", ({ run }) => {
-  test("then it has the label 10, and its replay is the same", async () => {
+  test("then it has the label 10, and its replay is the same, or for a model file names its release", async () => {
     const shell = createTestShell();
     onTestFinished(() => shell.remove());
     unpack(readStored("0efc8188", "runs"), shell.folder);
     expect(JSON.parse(readFileSync(join(shell.folder, run, "run.json"), "utf8")).format).toBe(10);
-    expect(JSON.parse((await shell.adrift(["replay", run, "--json"])).out)).toMatchObject({ same: true });
+    const { status, out, err } = await shell.adrift(["replay", run]);
+    if (run === "stage") expect(out).toMatch(/^THE SAME/);
+    else expect([status, err]).toEqual([64, expect.stringContaining("a project with Adrift")]);
   });
 });

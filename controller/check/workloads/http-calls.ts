@@ -42,24 +42,9 @@ export type HttpEnding =
 /** The export `outcomeOf` of a model file. `undefined` keeps the default. */
 export type OutcomeOf<Input = HttpRequest> = (ending: HttpEnding, request: Input) => "ok" | "fail" | "info" | undefined;
 
-/**
- * The type of a request's message, such as `PUT /keys`. Each type must succeed once in a run, so it omits what looks like
- * an id: all but the first segment of the path, and that too if it has a digit.
- */
+/** The type of a request's message, such as `PUT /keys`. It is only a label, which stored runs have too. */
 export function httpTypeOf({ method, path }: HttpRequest): string {
   return `${method} /${/^\/([^/?\d]*)(?:[/?]|$)/.exec(path)?.[1] ?? ""}`;
-}
-
-/**
- * The routes to which a request may belong, the narrowest first. That is its method and path, without the query and the segments
- * with digits: `POST /carts/…/items`. An id may also look like a word, so the wider routes leave out further segments.
- */
-export function httpRoutesOf({ method, path }: HttpRequest): readonly string[] {
-  const [, ...given] = path.replace(/\?.*/s, "").split("/");
-  const segments = given.map((each) => (/\d/.test(each) && !/^v\d$/.test(each) ? "…" : each));
-  const withOneId = segments.map((_, at) => segments.with(at, "…")).reverse();
-  const starts = segments.map((_, at) => [...segments.slice(0, at), "…"]).reverse();
-  return [...new Set([segments, ...withOneId, ...starts].map((route) => `${method} /${route.join("/")}`))];
 }
 
 /** Whether a client's message stands for an HTTP request. */

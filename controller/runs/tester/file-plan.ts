@@ -54,6 +54,7 @@ export function planOfFile(
     scheduled: faults,
     recorded,
     faultIntervalUs: 0,
+    allowsErrors: (recorded?.availability ?? 1) < 1,
     network: experiment.network,
     backing: experiment.backing,
   };

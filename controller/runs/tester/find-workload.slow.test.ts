@@ -80,9 +80,9 @@ test("a model that describes other answers gives no verdict, in the test or on i
   expect(await run("check runs/latest/history.jsonl --model model.mjs")).toMatchObject(noVerdict);
 });
 
-test("a type of request that the program lacks gives no verdict", async () => {
+test("a type of request that the program lacks is invalid", async () => {
   const { status, out } = await runTest(model + generating('{ type: "ad" }'));
-  expect(status).toBe(2);
+  expect(status).toBe(1);
   expect(out).toContain("has no handler");
 });
 

@@ -80,12 +80,15 @@ function choiceOf(given: unknown): ModelFile["nodesWithClients"] {
 }
 
 function demandsOf(exported: Readonly<Record<string, unknown>>): EndDemands {
-  const { recoveryMs, mustRecover, mustAnswer } = { ...defaultDemands, ...exported };
+  const { recoveryMs = defaultDemands.recoveryMs, mustRecover = true, mustAnswer = mustRecover } = exported;
   requireDuration("recoveryMs", recoveryMs, recoveryMsRange.min, recoveryMsRange.max);
-  for (const [name, value] of Object.entries({ mustRecover, mustAnswer })) {
-    if (typeof value !== "boolean") throw new ModelError(`${name} must be true or false.`);
-  }
+  requireBoolean("mustRecover", mustRecover);
+  requireBoolean("mustAnswer", mustAnswer);
   return { recoveryMs, mustRecover, mustAnswer };
+}
+
+function requireBoolean(name: string, value: unknown): asserts value is boolean {
+  if (typeof value !== "boolean") throw new ModelError(`${name} must be true or false.`);
 }
 
 function requireDuration(name: string, value: unknown, min: number, max: number): asserts value is number {

@@ -61,8 +61,8 @@ describe("a correct program is valid", () => {
   test.each([
     ["with answers long after the timeout", "node.after(count % 5 === 0 ? 45_000 : 1, reply)", ""],
     [
-      "with a backlog of minutes",
-      "freeMs = Math.max(freeMs, node.nowMs) + (count < 3 ? 1 : 9_000); node.after(freeMs - node.nowMs, reply)",
+      "with a backlog of two minutes",
+      "freeMs = Math.max(freeMs, node.nowMs) + (count < 3 || count > 15 ? 1 : 9_000); node.after(freeMs - node.nowMs, reply)",
       "",
     ],
     [
@@ -83,7 +83,7 @@ describe("a correct program is valid", () => {
     const { verdict, figures } = await runs.test(`${model}export const mustRecover = false;`, text, options);
     expect(figures.info).toBeGreaterThan(0);
     expect(verdict).toBe("valid");
-    expect((await runs.test(model, text, options)).wrong.name).toBe("recovery");
+    expect((await runs.test(model, text, options)).wrong.name).toBe("liveness");
   });
 
   test("if mayWait names the requests that wait, and its run replays", async () => {
@@ -93,13 +93,21 @@ describe("a correct program is valid", () => {
   });
 });
 
-test("the search for a hang does not blame a fault for a stock that runs out anyway", async () => {
-  const numbered = model.replace("(random) => ({", "(random, { index }) => ({ index,");
-  const work = 'if (body.index > 90) return { type: "error", code: 11 }; node.after(bootMs > 0 ? 900 : 1, reply)';
-  const options = "--nemesis crash --nemesis-interval 1 --concurrency 8 --runs 1";
-  const { verdict, promises } = await runs.test(numbered, program(work), options);
-  const recovery = promises.find(({ name }) => name === "recovery");
-  expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringContaining("also fail without a fault")]);
+describe("with --runs, a valid test goes on", () => {
+  test("until it has tried each kind of fault that applies, and stores the run that was asked for", async () => {
+    const options = "--node-count 2 --nemesis all --time-limit 1 --rate 10 --seed 7";
+    const { verdict, evidence, seed, runs: count } = await runs.test(model, program("reply()", peers), options);
+    expect([verdict, seed, count > 1]).toEqual(["valid", 7, true]);
+    expect(evidence.untried).toEqual(["disk-full", "clock-drift", "bit-rot", "lost-flush", "lie"]);
+    expect((await runs.run("replay latest")).status).toBe(0);
+  });
+
+  test("without restarts, and so finds what a restart hides", async () => {
+    const lossy = program("if (bootMs > 0 || count !== 2) reply()");
+    const { wrong, faults } = await runs.test(model, lossy, "--nemesis crash --runs 1");
+    expect([wrong?.name, faults]).toEqual(["liveness", []]);
+    expect((await runs.run("replay latest")).status).toBe(0);
+  });
 });
 
 test("the stored history has the requests to a dead node as failed", async () => {

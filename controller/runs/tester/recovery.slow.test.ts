@@ -1,4 +1,4 @@
-/** `adrift test --model` and the end of a run: recovery, agreement, and requests that hang after a fault. */
+/** `adrift test --model` and its rules: errors, recovery, agreement, and requests that hang after a fault. */
 
 import { describe, expect, test } from "vitest";
 import { createModelRuns } from "./model-runs.fixture.ts";
@@ -32,7 +32,7 @@ const storeModel = (request: string, exported = "") => `
 
 const onlyWrites = '({ type: "put", key: index })';
 
-describe("each kind of request must work again", () => {
+describe("outside faults, no request may fail", () => {
   const model = (exported = "", type = 'random.pick(["put", "look"])') => `
     export default { initial: null, step: (state) => ({ state }) };
     export const generate = (random, { index, client }) => ({ type: ${type}, key: index });
@@ -41,7 +41,7 @@ describe("each kind of request must work again", () => {
   /** `refusal` is an expression for an error code, or for nothing. */
   const service = (refusal: string) => `export default (node) => {
     const [bootMs, hasRestarted] = [node.nowMs, node.nowMs > 0];
-    let hasPeerRestarted = false;
+    let [hasPeerRestarted, count] = [false, 0];
     if (hasRestarted) for (const to of node.ids) if (to !== node.id) node.send(to, { type: "restarted" });
     const serve = ({ type, key }) => {
       const code = ${refusal};
@@ -50,23 +50,55 @@ describe("each kind of request must work again", () => {
     return { put: serve, look: serve, setup: serve, restarted: () => void (hasPeerRestarted = true) };
   };`;
 
-  test("at as many nodes as before, unless the model file says otherwise", async () => {
-    const program = service("hasPeerRestarted && 11");
+  test("so a single error without a fault is a witness, and the message shows how to declare it", async () => {
+    const { verdict, promises } = await tryService(model(), service("key === 50 && 13"));
+    const { reason, calls } = promises.find(({ name }) => name === "answers");
+    expect([verdict, calls]).toMatchObject(["invalid", [{ request: { key: 50 } }]]);
+    expect(reason).toMatch(/although no fault was active.*definite error, such as code 11/);
+  });
+
+  test("also if a fault comes later, or has long ended", async () => {
+    expect((await tryService(model(), service("key === 15 && 13"), crash("n0", "3s"))).verdict).toBe("invalid");
+    const late = service("key === 65 && 13");
+    expect((await tryService(model(), late, crash("n0", "1ms"))).verdict).toBe("valid");
+    expect((await tryService(model("export const recoveryMs = 1_000;"), late, crash("n0", "1ms"))).verdict).toBe(
+      "invalid",
+    );
+  });
+
+  test("unless --availability allows it", async () => {
+    write("model.mjs", model());
+    write("node.mjs", service("key % 4 === 3 && 13"));
+    const statusWith = async (share) =>
+      (await run(`test --model model.mjs --node-count 1 --time-limit 2 --availability ${share} node.mjs`)).status;
+    expect([await statusWith("0.5"), await statusWith("0.9")]).toEqual([0, 1]);
+  });
+
+  test("so each node must work again after a fault, unless the model file says otherwise", async () => {
+    const program = service("hasPeerRestarted && 13");
     const { verdict, recovery } = await tryService(model(), program, crash("n0"));
     expect(verdict).toBe("invalid");
-    expect(recovery.reason).toMatch(/worked at 3 nodes before, but only at n0 in the 180 s .* at n1 and n2/);
+    expect(recovery.reason).toMatch(/^n[12] still answered .* with the error 13 180 s after the last fault/);
     expect((await tryService(model("export const mustRecover = false;"), program, crash("n0"))).verdict).toBe("valid");
   });
 
-  test("also if the first fault comes before any request", async () => {
-    const { recovery } = await tryService(model(), service("hasPeerRestarted && 11"), crash("n0", "1ms"));
-    expect(recovery.verdict).toBe("invalid");
-  });
-
-  test("also a rare one, while the others work", async () => {
-    const rare = model("", 'random.chance(1, 10) ? "put" : "look"');
-    const { recovery } = await tryService(rare, service('hasRestarted && type === "put" && 13'), crash("n0"), 1);
-    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^"put" worked at 1 node/) });
+  test.each([
+    ["one of the nodes has never worked", 'node.id === "n1" && 13', "random.pick(['put', 'look'])"],
+    [
+      "a rare request fails for good",
+      'hasRestarted && type === "put" && 13',
+      "random.chance(1, 100) || index === 0 ? 'put' : 'look'",
+    ],
+    ["every twelfth request fails for good", "hasRestarted && key % 12 === 0 && 13", "'put'"],
+    ["requests fail for good at random", "hasRestarted && (key * 7919) % 101 < 15 && 13", "'put'"],
+  ])("a service is invalid if %s", async (_, refusal, type) => {
+    const { recovery } = await tryService(
+      model("", type),
+      service(refusal),
+      crash("n0"),
+      refusal.includes("n1") ? 2 : 1,
+    );
+    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringContaining("still answered") });
   });
 
   test("within the limit, which the model file can set, and the result has the time", async () => {
@@ -80,58 +112,31 @@ describe("each kind of request must work again", () => {
 
   test.each([
     ["followers always refuse", 'node.id !== "n0" && 11', 3],
-    ["another node leads after the fault", '(hasRestarted || node.id !== (hasPeerRestarted ? "n1" : "n0")) && 13', 3],
-    ["the leader has changed before the fault", 'node.id !== (node.nowMs < 1_000 ? "n1" : "n2") && 11', 3],
+    ["another node leads after the fault", '(hasRestarted || node.id !== (hasPeerRestarted ? "n1" : "n0")) && 11', 3],
     ["each node refuses the keys of other shards", 'node.id !== "n" + (key % 7) && 11', 7],
-    ["shards answer other keys with an indefinite error", 'node.id !== "n" + (key % 5) && 13', 5],
+    ["its nodes fail until they have warmed up", "node.nowMs < bootMs + 1_000 && 13", 3],
+    ["a rate limit refuses most requests", "node.nowMs % 1_000 > 100 && 11", 1],
+    ["each of ten dead connections fails once", "hasRestarted && node.nowMs > 4_000 && (count += 1) <= 10 && 13", 1],
   ])("a service is valid if %s", async (_, refusal, nodes) => {
     const { verdict, recovery } = await tryService(model(), service(refusal), crash("n0"), nodes);
     expect([verdict, recovery.verdict]).toEqual(["valid", "valid"]);
   });
 
-  test("a kind that fails at the only node to which it is sent gives no verdict", async () => {
-    const program = service('type === "put" && (node.id !== "n0" || hasRestarted) && 11');
-    const ofOneClient = model("", 'client === 0 ? "put" : "look"');
-    const { recovery } = await tryService(ofOneClient, program, crash("n0"));
+  test.each([
+    ["after a fault", '(node.id !== "n" + (key % 3) || hasRestarted) && 11', crash("n0")],
+    ["without any fault", 'type === "put" && 14', "[]"],
+  ])("some node must serve a request that others refuse, %s", async (_, refusal, faults) => {
+    const { recovery } = await tryService(model(), service(refusal), faults);
     expect(recovery).toMatchObject({
-      verdict: "unknown",
-      reason: expect.stringContaining("No client sends such requests to n1 and n2"),
-    });
-    const line = "test --json --model model.mjs --node-count 3 --concurrency 1 --nemesis crash --runs 3 node.mjs";
-    write("model.mjs", model());
-    expect(JSON.parse((await run(line)).out).verdict).toBe("unknown");
-  });
-
-  test("an error that the same load causes without faults gives no verdict", async () => {
-    const { recovery } = await tryService(model(), service('type === "put" && key > 60 && 11'), crash("n0", "1s"), 1);
-    expect(recovery).toMatchObject({
-      verdict: "unknown",
-      reason: expect.stringContaining("also fail without a fault"),
+      verdict: "invalid",
+      reason: expect.stringMatching(/^No node served .* at n\d, n\d and n\d/),
     });
   });
 
-  test("but not a kind that the generator no longer makes", async () => {
+  test("a request that the generator no longer makes need not work", async () => {
     const withSetup = model("", 'index < 10 ? "setup" : "put"');
     const program = service('type === "setup" && node.nowMs > 2_000 && 13');
-    const { verdict, recovery } = await tryService(withSetup, program, crash("n0"));
-    expect([verdict, recovery.reason]).toEqual(["valid", expect.stringContaining('"setup", so they were not tried')]);
-  });
-
-  test("and also a kind that the generator makes only rarely", async () => {
-    const withRare = model("", 'index < 10 || random.chance(1, 200) ? "look" : "put"');
-    const program = service('type === "look" && hasRestarted && 13');
-    const { verdict, recovery } = await tryService(withRare, program, crash("n0"), 1);
-    expect([verdict, recovery.reason]).toEqual(["invalid", expect.stringMatching(/^"look" worked at 1 node before/)]);
-  });
-
-  test("a kind that fails after the fault, and is then no longer made, gives no verdict", async () => {
-    const untilError = `
-      export default { initial: null, step: (state) => ({ state }) };
-      const hasFailedLate = (calls) => calls.some((call) => call.outcome === "fail" && call.start > 4_500_000);
-      export const generate = (random, { calls }) => ({ type: !hasFailedLate(calls) && random.chance(1, 2) ? "look" : "put" });`;
-    const program = service('type === "look" && hasRestarted && 11');
-    const { verdict, recovery } = await tryService(untilError, program, crash("n0"), 1);
-    expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringMatching(/^"look" has not worked again/)]);
+    expect((await tryService(withSetup, program, crash("n0"))).verdict).toBe("valid");
   });
 
   test("also if only the check of the verdict can decide about the final reads", async () => {
@@ -149,16 +154,6 @@ describe("each kind of request must work again", () => {
     });`;
     const { promises, recovery } = await tryService(hard, program, crash("n0", "3400ms"), 1);
     expect([promises[0].verdict, recovery?.verdict]).toEqual(["valid", "invalid"]);
-  });
-
-  test("a refusal that the data may explain gives no verdict", async () => {
-    const { verdict, recovery } = await tryService(
-      model(),
-      service('type === "put" && key > 60 && 14'),
-      crash("n0"),
-      1,
-    );
-    expect([verdict, recovery.reason]).toEqual(["unknown", expect.stringContaining("the data the reason")]);
   });
 });
 
@@ -218,13 +213,6 @@ describe("the final reads", () => {
     expect([verdict, promises[0].calls.at(-1)?.isFinal]).toEqual(["invalid", true]);
   });
 
-  test("do not wait for a right answer to a request that the generator sends too", async () => {
-    const lagging = replicas({ onGet: "if (node.nowMs > 5_000 && node.nowMs < 30_000) return { value: false }" });
-    const withReads = storeModel('({ type: index % 2 ? "get" : "put", key: index >> 1 })');
-    expect((await tryService(withReads, lagging, "[]", 1)).verdict).toBe("invalid");
-    expect((await tryService(storeModel(onlyWrites), lagging, "[]", 1)).verdict).toBe("valid");
-  });
-
   test("may each be answered by another shard, but one must answer", async () => {
     const sharded = (isGone: string) => {
       const refuse = `if (node.id !== "n" + (key % 3) || ${isGone}) return { type: "error", code: 11 }`;
@@ -233,7 +221,7 @@ describe("the final reads", () => {
     const { verdict, evidence } = await tryService(storeModel(onlyWrites), sharded("false"), crash("n0"));
     expect([verdict, evidence.finalReads.nodes]).toEqual(["valid", []]);
     const { recovery } = await tryService(storeModel(onlyWrites), sharded("key === 7"), crash("n0"));
-    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^No node answered .*key.*7/) });
+    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^No node served .*key.*7/) });
   });
 
   test.each([
@@ -248,19 +236,22 @@ describe("the final reads", () => {
       program,
       crash("n1"),
     );
-    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^3 nodes answered .* at n1/) });
+    expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^n1 still answered “get/) });
   });
 
-  test("give no verdict if no such read has ever worked", async () => {
+  test("give no verdict if no node serves them, but need not recover", async () => {
     const program = replicas({ onGet: 'return { type: "error", code: 13 }' });
-    expect((await tryService(storeModel(onlyWrites), program, crash("n0"))).verdict).toBe("unknown");
+    const model = storeModel(onlyWrites, "export const mustRecover = false;");
+    expect((await tryService(model, program, crash("n0"))).verdict).toBe("unknown");
   });
 
-  test("also read a node that is the last to recover", async () => {
-    const late =
-      'if (node.id === "n1" && node.nowMs > 2_000 && node.nowMs < 40_000) return { type: "error", code: 11 }';
+  test.each([
+    ["fails", 'node.id === "n1" && 13'],
+    ["refuses like all others", "11"],
+  ])("also read a node that %s until long after the fault", async (_, code) => {
+    const late = `if (node.nowMs > 2_000 && node.nowMs < 40_000 && (${code})) return { type: "error", code: ${code} }`;
     const forgets = 'if (node.id === "n1" && key === 0) return { value: false }';
-    const program = replicas({ onStart: "every(500)", onPut: late.replace("11", "13"), onGet: `${late}; ${forgets}` });
+    const program = replicas({ onStart: "every(500)", onGet: `${late}; ${forgets}` });
     const { verdict, promises } = await tryService(storeModel(onlyWrites), program, crash("n1"));
     expect([verdict, promises[0].reason]).toEqual(["invalid", expect.stringMatching(/^Part "0"/)]);
   });
@@ -285,26 +276,26 @@ describe("given a node that forwards each request to n0, and a crash that loses 
       done: ({ id }) => end(id, {}),
     };
   };`;
-  const demanding = model("export const mustAnswer = true;");
 
-  test("then the run is valid, and counts the requests that hang", async () => {
-    const { verdict, hangingRequests, figures, caveats } = await tryService(model(), forwarder(), crash("n0"));
+  test("then mustAnswer = false allows that, and the run counts the requests that hang", async () => {
+    const lenient = model("export const mustAnswer = false;");
+    const { verdict, hangingRequests, figures, caveats } = await tryService(lenient, forwarder(), crash("n0"));
     expect([verdict, hangingRequests > 0, hangingRequests]).toEqual(["valid", true, figures.info]);
     expect(caveats.join()).toContain("mustAnswer");
     expect((await run("run faults.yaml --seed 1")).out).toMatch(/VALID .*\d+ requests? still hung at the end/);
   });
 
-  test("then it is invalid with mustAnswer, unless the node gives up with an error", async () => {
-    const { promises } = await tryService(demanding, forwarder(), crash("n0"));
+  test("then it is invalid by default, unless the node gives up with an error", async () => {
+    const { promises } = await tryService(model(), forwarder(), crash("n0"));
     expect(promises.find(({ name }) => name === "liveness").reason).toMatch(/never answered.*The node stayed up/);
     const patient = forwarder('node.after(120_000, () => end(id, { type: "error", code: 0 }))');
-    expect(await tryService(demanding, patient, crash("n0"))).toMatchObject({ verdict: "valid", hangingRequests: 0 });
+    expect(await tryService(model(), patient, crash("n0"))).toMatchObject({ verdict: "valid", hangingRequests: 0 });
   });
 
-  test("then mustAnswer does not blame a node for the requests that its own crash has lost", async () => {
+  test("then a node is not blamed for the requests that its own crash has lost", async () => {
     const slow =
       "export default (node) => ({ work: (_, request) => void node.after(300, () => node.reply(request, {})) });";
-    const { verdict, figures } = await tryService(demanding, slow, crash("n0"));
+    const { verdict, figures } = await tryService(model(), slow, crash("n0"));
     expect([verdict, figures.info > 0]).toEqual(["valid", true]);
   });
 });

@@ -52,13 +52,14 @@ export type RepeatedTestRun = {
 
 type StoredScript = RequestScript & { readonly variant?: Variant | undefined; readonly draw?: Draw | undefined };
 
-/** Runs with a lower label had other faults, requests and timing. */
-const repeatableLabelMin = 10;
+/** Runs with a lower label had other faults, requests and timing. A model file's had another ending. */
+const repeatableLabelMin = { ofAny: 10, ofModel: 11 } as const;
 
 /** Repeats a stored test run, and compares the two. */
 export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promise<RepeatedTestRun> {
   requireRepeatable(testRun);
-  if (testRun.record.format < repeatableLabelMin) throw needsItsRelease(testRun.path, testRun.record);
+  const labelMin = repeatableLabelMin[testRun.record.workload === "model" ? "ofModel" : "ofAny"];
+  if (testRun.record.format < labelMin) throw needsItsRelease(testRun.path, testRun.record);
   const { fingerprint } = testRun.record;
   const interruption = shell.noteInterruption();
   const watcher = {
@@ -79,8 +80,7 @@ export async function repeatTestRun(shell: Shell, testRun: StoredTestRun): Promi
   });
   const plan = planOfStored(shell, { ...testRun, record }, script, experiment);
   const secrets = secretsOfTest(shell, plan, record);
-  const settings = { ...plan.settings, baseline: script.baseline ?? [] };
-  const { result } = await withoutSecrets(shell, secrets, () => executeTest({ ...plan, settings }, watcher));
+  const { result } = await withoutSecrets(shell, secrets, () => executeTest({ ...plan, isRepetition: true }, watcher));
   const differences = result.interrupted ? [] : compare(testRun, result, secrets);
   const isSame = result.interrupted ? null : differences.length === 0 && result.fingerprint === fingerprint;
   const used = variablesIn(testRun.events);
@@ -113,7 +113,7 @@ export async function repeatNode(
   const folder = resolve(shell.folder, record.programFolder ?? "");
   const ids = [...new Set(events.flatMap((event) => (event.kind === "starts" ? [event.node] : [])))];
   if (!ids.includes(node)) throw new UserError(`There is no node "${node}" in this run. It had ${ids.join(", ")}.`);
-  if (record.format < repeatableLabelMin) throw needsItsRelease(testRun.path, record, nodeOptions(node, program));
+  if (record.format < repeatableLabelMin.ofAny) throw needsItsRelease(testRun.path, record, nodeOptions(node, program));
   const restorer = restorerOf(shell, testRun);
   const { bin, words } =
     program.length > 0 ? { words: program } : restorer.require({ bin: options.bin, words: record.words });

@@ -33,6 +33,7 @@ export function settingsOf(
     latency,
     faults: options.nemesis.filter((kind) => kind !== "all"),
     hasAllFaults: options.nemesis.includes("all"),
+    allowsErrors: (options.availability ?? 1) < 1,
     sparesMajority: options.spareMajority === true,
     faultIntervalUs: Math.round((options.nemesisInterval ?? Math.min(10, options.timeLimit / 4)) * 1_000_000),
     network: networkOf(options, workload),

@@ -8,7 +8,7 @@ import { createRandom } from "../../../device/random.ts";
 import { EventQueue } from "../../../sim/kernel/queue.ts";
 import { createServices, type NodeService } from "../../../sim/nodes/services.ts";
 import { Clients, readAnswer } from "../clients/clients.ts";
-import type { BoardConditions } from "../clients/ending.ts";
+import type { BoardConditions } from "../clients/ending/parts.ts";
 import { Load } from "../clients/load.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { clientNodesOf, type RunSettings } from "../plan/settings.ts";

@@ -4,23 +4,17 @@ import type { Random } from "../../../device/random.ts";
 import { formatDurationUs, parseDurationUs } from "../../../sim/kernel/duration.ts";
 import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
 import { type Call, endOf } from "../../check/workloads/calls.ts";
-import { plannedKinds } from "../plan/faults/nemesis.ts";
 import { clientNodesOf, patienceUsOf, type RunSettings } from "../plan/settings.ts";
 import type { RequestScript, Requests, Slot } from "../plan/workloads/workload.ts";
 import type { Liars } from "../world/liars.ts";
 import type { Clients } from "./clients.ts";
-import type { BoardConditions, FinalParts, Recovery } from "./ending.ts";
-import { FinalRequests } from "./final-requests.ts";
-import { ModelEnding } from "./recovery/model-ending.ts";
-import { sampleReads } from "./recovery/read-sample.ts";
-import { findHang, type Records } from "./unanswered.ts";
+import { endRun } from "./ending/ending.ts";
+import type { BoardConditions, Recovery } from "./ending/parts.ts";
+import { start } from "./ending/routine.ts";
+import type { Records } from "./unanswered.ts";
 
 /** At the end, the interval between checks whether all requests are answered. */
 const pollEveryUs = 10_000;
-/** After the final requests, the interval between checks whether a request still hangs. */
-const hangPollUs = 1_000_000;
-/** In real time, when a run tries some final reads. That is usually before its first fault. */
-const realReadSampleUs = 600_000;
 
 /** The requests of a rush, and the bounds of its length. That follows the slower ones among the latest `samples` successes. */
 const rush = { requests: 5, usMin: 300, usMax: 100_000, samples: 20, quantile: 0.8 } as const;
@@ -33,7 +27,7 @@ export type LoadParts = {
   readonly liars: Liars;
   readonly random: Random;
   /** What the run has recorded so far. */
-  readonly records: () => Pick<Records, "events" | "faults">;
+  readonly records: () => Records;
   /** On a rack: whether a cut separates a node from these clients. */
   readonly isOutOfReach?: (node: string) => boolean;
   readonly boards?: BoardConditions;
@@ -64,8 +58,6 @@ export class Load {
   readonly successes = new Map<string, number>();
   /** Missing until the final requests have ended, and without any. */
   recovery: Recovery | undefined;
-  /** See `sampleReads`. */
-  readonly readSample: Call[] = [];
   readonly #settings: RunSettings;
   readonly #parts: LoadParts;
   /** For the times and the clients of requests. */
@@ -85,7 +77,7 @@ export class Load {
   constructor(settings: RunSettings, parts: LoadParts) {
     this.#settings = settings;
     this.#parts = parts;
-    // Recorded slots replace these draws. In a series, that must not change the numbers of the probes.
+    // Recorded slots replace these draws. In a series, that must not change the other numbers of the run.
     this.#random = settings.swarm === undefined ? parts.random : parts.random.fork("load");
     this.#nodes = clientNodesOf(settings);
     this.#clientStates = Array.from({ length: settings.clientCount }, (_, index) => ({
@@ -103,7 +95,6 @@ export class Load {
     this.#beganUs = this.#parts.world.nowUs;
     if (slots === undefined) this.#scheduleRandom(endUs);
     else for (const slot of slots) this.#scheduleSlot(slot, endUs);
-    this.#scheduleReadSample();
   }
 
   /** Waits for the open requests, and then sends the final ones. */
@@ -151,9 +142,8 @@ export class Load {
       client,
       draw,
     });
-    const { baseline, workload } = this.#settings;
-    const nodesWithClients = workload.nodesWithClients && this.#nodes;
-    return script && { ...script, nodesWithClients, baseline, slots: this.#sent.map(slotOf) };
+    const nodesWithClients = this.#settings.workload.nodesWithClients && this.#nodes;
+    return script && { ...script, nodesWithClients, slots: this.#sent.map(slotOf) };
   }
 
   /** Ends the load early, without final requests. */
@@ -189,20 +179,6 @@ export class Load {
       this.#requestOneMore();
       this.#scheduleRandom(endUs);
     });
-  }
-
-  #scheduleReadSample(): void {
-    const { workload, isRealTime, readSampleUs } = this.#settings;
-    const isNeeded = isRealTime && workload.demands?.mustRecover === true && plannedKinds(this.#settings).length > 0;
-    const afterUs = isNeeded ? realReadSampleUs : readSampleUs;
-    if (afterUs === undefined) return;
-    this.#parts.world.queue.at(this.#beganUs + afterUs, () => {
-      if (this.#phase === "working") sampleReads(this.#nodes, this.#finalParts(), (call) => this.readSample.push(call));
-    });
-  }
-
-  #finalParts(): FinalParts & LoadParts & { readonly calls: Call[] } {
-    return { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
   }
 
   #scheduleSlot({ at, client, draw }: Slot, endUs: number): void {
@@ -257,43 +233,11 @@ export class Load {
   }
 
   #askFinally(): void {
-    const { requests, records } = this.#parts;
-    const parts = this.#finalParts();
-    const [{ demands }, decisions, hasServed] = [this.#settings.workload, requests.ending, this.successes.size > 0];
-    const end = (calls: readonly Call[], recovery?: Recovery): void => {
+    const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    start(endRun(this.#settings, parts), (recovery) => {
       if (this.#phase === "stopped") return;
-      for (const call of calls) this.calls.push(call);
       this.recovery = recovery;
-      this.#awaitLateAnswers();
-    };
-    if (demands === undefined || decisions === undefined)
-      new FinalRequests(this.#settings, parts, end).begin(hasServed);
-    else if (!(hasServed || this.#couldServe()) || this.#settings.skipsEnding === true) end([]);
-    else {
-      const found = { faults: records().faults, readSample: this.readSample };
-      new ModelEnding(this.#settings, { ...parts, demands, decisions, ...found }, (recovery) =>
-        end([], recovery),
-      ).begin();
-    }
-  }
-
-  /** Whether only the faults can have kept all requests from succeeding. The nodes must then still recover. */
-  #couldServe(): boolean {
-    const { baseline = [] } = this.#settings;
-    return baseline.length > 0 && this.calls.length > 0 && this.#parts.records().faults.length > 0;
-  }
-
-  /** An answer after the client's timeout is still an answer, so only a long silence shows that a request hangs. */
-  #awaitLateAnswers(): void {
-    if (this.#phase === "stopped") return;
-    const { world, records } = this.#parts;
-    const { workload, isRealTime, network, bench } = this.#settings;
-    const nodes = bench.boards.map(({ name }) => name);
-    const hang = findHang(
-      { ...records(), nodes, isVirtualTime: !isRealTime, hasNetwork: network !== undefined },
-      workload,
-    );
-    if (hang === null || hang.untilUs <= world.nowUs) this.isOver = true;
-    else world.queue.at(world.nowUs + hangPollUs, () => this.#awaitLateAnswers());
+      this.isOver = true;
+    });
   }
 }

@@ -10,7 +10,7 @@ import type { latencyDistributions } from "../../experiment/programs/workload-na
 import type { Tried } from "./faults/exploration.ts";
 import type { NodeFaultKind } from "./faults/kinds.ts";
 import type { StageCase } from "./stage-schedule.ts";
-import type { ServedKind, Workload, WorkloadSettings } from "./workloads/workload.ts";
+import type { Workload, WorkloadSettings } from "./workloads/workload.ts";
 
 /** The workload, bench and faults of a run. */
 export type RunSettings = {
@@ -39,10 +39,9 @@ export type RunSettings = {
   readonly tried?: Tried | undefined;
   /** In real time, the kinds of faults that have reached the program in those runs. */
   readonly reachedBefore?: readonly string[];
-  /** For a model file in virtual time: what a run without faults has served. */
-  readonly baseline?: readonly ServedKind[] | undefined;
-  /** For such a run: when it tries some final reads, counted from the clients' start. It sends none at its end. */
-  readonly readSampleUs?: number;
+  /** Set if `--availability` allows some errors, which then need no fault. */
+  readonly allowsErrors?: boolean;
+  /** Set for a run that is not judged. */
   readonly skipsEnding?: true;
   /** Set for processes off boards: they get only the time since their start. */
   readonly lacksWallClock?: boolean;

@@ -3,7 +3,7 @@
 import { count, grouped, listed } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { hasBackingLinks } from "../../experiment/programs/backing.ts";
-import type { ModelRecovery } from "../clients/ending.ts";
+import type { ModelRecovery } from "../clients/ending/parts.ts";
 import { backingFaultKinds, nodeFaultKinds } from "../plan/faults/kinds.ts";
 import type { FaultEffects, RecordedRun } from "../run/result.ts";
 import { reachedFaults } from "../verdict/fault-reach.ts";

@@ -4,9 +4,7 @@ import { quantilesOf } from "../../base/quantiles.ts";
 import { count, grouped, seconds, shortened } from "../../base/words.ts";
 import { countOutcomes } from "../../check/history/operations.ts";
 import { wordedFor } from "../../check/raft/wording.ts";
-import { isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { MachineStalls } from "../../experiment/analysis/machine-stalls.ts";
-import { restartingKinds } from "../plan/faults/kinds.ts";
 import type { StageName } from "../plan/stage-names.ts";
 import type { Draw } from "../plan/swarm.ts";
 import { refusalCaveats } from "../programs/guard/refusals.ts";
@@ -38,10 +36,6 @@ export type ReportedRun = StorySource & {
   readonly repeats?: boolean;
   readonly shrunk?: Shrunk | undefined;
   readonly series?: ReportedSeries;
-  /** Set if the test would have been a series in virtual time. */
-  readonly isOnlyRun?: true;
-  /** Set if only `--runs` or `--time-limit` has kept a test with random faults from being a series. */
-  readonly forgoesSeries?: true;
   /** Of a test of all stages: those up to the first that did not hold. */
   readonly stages?: readonly StageOutcome[];
 };
@@ -58,8 +52,8 @@ export type ReportedSeries = {
   readonly of: number;
   readonly firstSeed: number;
   readonly virtualUs: number;
-  /** That of the reported run. */
-  readonly draw: Draw;
+  /** That of the reported run; missing if the options have fixed its settings. */
+  readonly draw?: Draw;
   /** Missing if the run is invalid, since the report is then about that run alone. */
   readonly joined: JoinedRuns | undefined;
 };
@@ -122,13 +116,8 @@ export function caveatsOf({
   realTime,
   difference,
   repeats,
-  isOnlyRun,
-  forgoesSeries,
   series,
-}: Pick<
-  ReportedRun,
-  "result" | "judged" | "realTime" | "difference" | "repeats" | "isOnlyRun" | "forgoesSeries" | "series"
->): readonly string[] {
+}: Pick<ReportedRun, "result" | "judged" | "realTime" | "difference" | "repeats" | "series">): readonly string[] {
   const { failure, interrupted } = result;
   const tried = kindsTried(result);
   // A fault that was asked for by name is a promise's reason instead.
@@ -145,24 +134,14 @@ export function caveatsOf({
   }
   caveats.push(...weakFaults(result));
   if (verdict === "valid")
-    caveats.push(
-      ...littleToLose(result),
-      ...serverErrors(result, judged),
-      ...hanging(judged),
-      ...unreadStreamCaveats(result.calls),
-    );
-  if (verdict === "valid" && series?.joined !== undefined) caveats.push(...shortFaults(series.joined.result));
+    caveats.push(...littleToLose(result), ...hanging(judged), ...unreadStreamCaveats(result.calls));
+  if (verdict === "valid" && series?.draw !== undefined && series.joined !== undefined)
+    caveats.push(...shortFaults(series.joined.result));
   if (realTime !== null) {
     caveats.push(
       `This run was in real time, because ${realTime}. So it cannot be repeated exactly, and another run may end differently.`,
     );
   }
-  if (isOnlyRun && verdict === "valid") {
-    caveats.push(
-      "This was a single run, whose later faults can hide the damage of earlier ones. More runs find more: try --runs 10 --time-limit 10.",
-    );
-  }
-  if (forgoesSeries && verdict === "valid") caveats.push(...repairingRestarts(result));
   const stalls = new MachineStalls(result);
   if (stalls.lostUs > 0 || result.lagUs > lagUsMax) {
     const late = `This machine was too busy: messages were delivered up to ${milliseconds(result.lagUs / 1_000)} late.`;
@@ -203,15 +182,6 @@ function weakFaults(result: RecordedRun): readonly string[] {
   ];
 }
 
-/** A caveat if a restart may have repaired the damage of an earlier fault before the final reads looked for it. */
-function repairingRestarts({ faults }: RecordedRun): readonly string[] {
-  if (!faults.slice(1).some(({ kind }) => restartingKinds.some((each) => each === kind))) return [];
-  return [
-    "In a long run, a restart can repair the damage of an earlier fault before a read finds it. " +
-      "Also test without --time-limit and --runs: many short runs look for such damage.",
-  ];
-}
-
 /** Timeouts of this length are common. */
 const usualTimeoutUs = 30_000_000;
 
@@ -243,21 +213,12 @@ function littleToLose({ calls, faults, unsentRequests }: RecordedRun): readonly 
   ];
 }
 
-/** A model accepts a status from 500 on as an unknown outcome, even if no fault explains it. */
-function serverErrors({ calls, faults }: RecordedRun, { promises }: JudgedRun): readonly string[] {
-  const errors = calls.filter(({ outcome, answer }) => outcome === "info" && answer !== null && isHttpResponse(answer));
-  if (errors.length === 0 || faults.length > 0 || promises.some(({ name }) => name === "availability")) return [];
-  return [
-    `${count(errors.length, "request")} got an error status, although there was no fault. To fail such a run, add --availability total.`,
-  ];
-}
-
 /** Each such request holds its connection, and whatever its handler has locked. */
 function hanging({ hangingRequests = 0 }: JudgedRun): readonly string[] {
   if (hangingRequests === 0) return [];
   return [
     `${count(hangingRequests, "request")} had no answer at the end of the run, not even an error, from a node that had stayed up. ` +
-      "A fault may be the reason. To fail such a run, export mustAnswer = true from the model file.",
+      "The model file allows that after a fault. To fail such a run, export mustAnswer = true.",
   ];
 }
 

@@ -7,7 +7,7 @@ import { isDeepStrictEqual } from "node:util";
 import type { RunSettings } from "../plan/settings.ts";
 import { UnknownPorts } from "../programs/failures.ts";
 import { fixedPortsIn, type KnownPorts } from "../world/sockets/node-ports.ts";
-import { withoutFaults } from "./baseline-run.ts";
+import { withoutFaults } from "./calm-run.ts";
 import { type CommandProgram, executeRun, type RunTools } from "./execute.ts";
 import { restoreLogs } from "./node-logs.ts";
 import { startUsMax } from "./run.ts";

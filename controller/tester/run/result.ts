@@ -7,7 +7,7 @@ import type { Call } from "../../check/workloads/calls.ts";
 import type { AdapterKind } from "../../experiment/programs/adapter-kinds.ts";
 import type { Backing } from "../../experiment/programs/backing.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
-import type { Recovery } from "../clients/ending.ts";
+import type { Recovery } from "../clients/ending/parts.ts";
 import type { DrawnEntry, IdleFault, NodeFault, Touch } from "../plan/faults/kinds.ts";
 import type { StageRecord } from "../plan/stage-schedule.ts";
 import type { RequestScript } from "../plan/workloads/workload.ts";
@@ -79,8 +79,6 @@ export type RecordedRun = {
   readonly remarks?: readonly string[];
   /** Missing if there were no final requests. */
   readonly recovery?: Recovery | undefined;
-  /** The final reads that were tried before the first fault. Missing on boards. */
-  readonly readSample?: readonly Call[];
   /** What the nodes have logged. Off boards, only the latest lines are kept. No part of the fingerprint. */
   readonly logLines?: readonly LogLine[];
   readonly failure: ProgramFailure | null;

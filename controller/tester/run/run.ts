@@ -270,7 +270,6 @@ export class Run {
       diskStops: disks.stops,
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
-      readSample: load.readSample,
       failure: failure?.toProgramFailure() ?? null,
       ...(doubt !== null && { failure: null, doubts: [doubt] }),
       interrupted: false,

@@ -2,16 +2,17 @@
 
 import { count } from "../../base/words.ts";
 import { type Call, type Judged, kept } from "../../check/workloads/calls.ts";
-import type { Recovery } from "../clients/ending.ts";
+import type { Recovery } from "../clients/ending/parts.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import { measureRun } from "../report/costs.ts";
 import { faultEffects } from "../report/fault-effects.ts";
 import { countMessages, type JoinedRuns } from "../report/figures.ts";
 import type { RecordedRun } from "../run/result.ts";
+import { judgeAnswers, judgeAvailability } from "../verdict/answers.ts";
 import { applyDoubts } from "../verdict/doubts.ts";
-import { allBypasses } from "../verdict/fault-reach.ts";
+import { allBypasses, allTouches } from "../verdict/fault-reach.ts";
 import { judgeFaults } from "../verdict/faults.ts";
-import { type JudgedRun, judgeService, type RunDemands, worstOf } from "../verdict/judge.ts";
+import { type JudgedRun, type RunDemands, worstOf } from "../verdict/judge.ts";
 import { judgeRecovery } from "../verdict/recovery.ts";
 import type { SeedRun } from "./seed-run.ts";
 
@@ -25,7 +26,13 @@ export function condense({ result, judged, difference, repeats }: SeedRun, workl
   const { events, logLines: _lines, writtenFiles: _files, script: _script, diskStops: _stops, ...rest } = result;
   const totals = { effects: faultEffects(result), messages: countMessages(result) };
   return {
-    result: { ...rest, events: [], bypasses: allBypasses(result), totals },
+    result: {
+      ...rest,
+      events: [],
+      bypasses: allBypasses(result),
+      totals,
+      ...(result.touches && { touches: allTouches(result) }),
+    },
     costs: measureRun(result, workload),
     difference,
     ...(repeats !== undefined && { repeats }),
@@ -52,6 +59,8 @@ export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): Joined
     ...last.result,
     calls: results.flatMap(({ calls }) => calls),
     faults: results.flatMap(({ faults }) => faults),
+    stalls: results.flatMap(({ stalls = [] }) => stalls),
+    ...(last.result.touches && { touches: results.flatMap(({ touches = [] }) => touches) }),
     idleFaults: results.flatMap(({ idleFaults = [] }) => idleFaults),
     bypasses: results.flatMap(({ bypasses = [] }) => bypasses),
     remarks: [...new Set(results.flatMap(({ remarks = [] }) => remarks))],
@@ -83,13 +92,19 @@ export function judgeSeries(
 ): JudgedRun {
   const answers = result.calls.filter(({ outcome }) => outcome === "ok").length;
   const reason = `In each run, one order of the calls agrees with real time and with the model: ${count(answers, "answer")} in all.`;
+  const { workload } = demands;
+  const findings = [
+    judgeAnswers(result, workload),
+    judgeRecovery(result, workload, false),
+    judgeAvailability(result, demands),
+  ];
   const promises: readonly Judged[] = [
     ...last.promises.filter(({ name }) => name === "raft"),
     ...(answers === 0 ? [] : [kept("linearizable", reason)]),
-    ...applyDoubts(judgeService(result, demands, judgeRecovery(result, false)), result).map((each) => ({
-      ...each,
-      calls: [],
-    })),
+    ...applyDoubts(
+      findings.filter((each) => each !== null),
+      result,
+    ).map((each) => ({ ...each, calls: [] })),
     ...judgeFaults(demands, result),
   ];
   const hangingRequests = digests.reduce((sum, each) => sum + (each.hangingRequests ?? 0), 0);
@@ -101,9 +116,21 @@ function shifted(result: RecordedRun, byUs: number): RecordedRun {
     ...call,
     invokedAtUs: call.invokedAtUs + byUs,
     completedAtUs: call.completedAtUs === null ? null : call.completedAtUs + byUs,
+    ...(call.gaveUpAtUs !== undefined && { gaveUpAtUs: call.gaveUpAtUs + byUs }),
   });
-  const faults = result.faults.map((fault) => ({ ...fault, fromUs: fault.fromUs + byUs, toUs: fault.toUs + byUs }));
-  return { ...result, calls: result.calls.map(shift), faults };
+  const shiftPeriod = <Period extends { readonly fromUs: number; readonly toUs: number }>(period: Period): Period => ({
+    ...period,
+    fromUs: period.fromUs + byUs,
+    toUs: period.toUs + byUs,
+  });
+  const { calls, faults, stalls = [], touches = [] } = result;
+  return {
+    ...result,
+    calls: calls.map(shift),
+    faults: faults.map(shiftPeriod),
+    stalls: stalls.map(shiftPeriod),
+    touches: touches.map((touch) => ({ ...touch, atUs: touch.atUs + byUs })),
+  };
 }
 
 /** The longest times of any run, and the answers of all. */
@@ -125,7 +152,6 @@ function slowestRecovery(recoveries: readonly Recovery[]): Recovery | undefined 
       servedUs: longest("servedUs"),
       agreedUs: longest("agreedUs"),
       answers: found.reduce((sum, { answers }) => sum + answers, 0),
-      untried: [...new Set(found.flatMap(({ untried }) => untried))],
     },
   };
 }

@@ -4,7 +4,6 @@ import { mkdirSync } from "node:fs";
 import { removePath } from "../../base/file-system.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { Draw } from "../plan/swarm.ts";
-import type { ServedKind } from "../plan/workloads/workload.ts";
 import type { RunWatcher } from "../run/driver.ts";
 import { condense, type RunDigest } from "./joined-runs.ts";
 import { type RunPlace, runSeed, type SeedParts, type SeedRun } from "./seed-run.ts";
@@ -13,7 +12,6 @@ import { type RunPlace, runSeed, type SeedParts, type SeedRun } from "./seed-run
 export type Job = RunPlace & {
   readonly seed: number;
   readonly draw: Draw;
-  readonly baseline: readonly ServedKind[];
   /** For its logs alone. */
   readonly logFolder: string;
 };
@@ -29,8 +27,8 @@ export type JobResult = {
 export type RunJob = (job: Job, watcher: RunWatcher) => Promise<JobResult>;
 
 /** The settings of a job's run. */
-export function settingsOfJob(settings: TestSettings, { draw, seed, baseline }: Job) {
-  return { ...settings, ...draw, seed, baseline };
+export function settingsOfJob(settings: TestSettings, { draw, seed }: Job) {
+  return { ...settings, ...draw, seed };
 }
 
 /** Executes jobs in this process. */

@@ -1,14 +1,13 @@
-/** The run of one seed, with the further runs that its verdict may need. */
+/** The run of one seed, its repetition, and its smallest variant. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { ReportedRun } from "../report/figures.ts";
-import { withCheckedOutages } from "../run/baseline-run.ts";
 import type { ExecuteRun, RunTools } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import { isVoid, type RecordedRun } from "../run/result.ts";
-import { sizeOf, type VariantRun } from "../shrink/variant.ts";
-import { confirmHang, type ShrinkParts, smallestFailure } from "../shrink/variant-runs.ts";
+import { sizeOf } from "../shrink/variant.ts";
+import { type ShrinkParts, smallestFailure } from "../shrink/variant-runs.ts";
 import { judgeRun, type RunDemands } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 
@@ -35,25 +34,22 @@ export async function runSeed(
 ): Promise<SeedRun> {
   const { runOne, tools, demands } = parts;
   restoreLogs(tools.logFolder, []);
-  // A variant in the search for a hang can decide the verdict too, so its outages need the same check.
-  const runChecked: ExecuteRun = async (each, given) =>
-    withCheckedOutages(await runOne(each, given), each, (calm) => runAside(calm, parts));
-  const result = withUndeliveredFailed(await runChecked(settings, tools));
+  const result = withUndeliveredFailed(await runOne(settings, tools));
   const judged = judgeRun(result, demands);
   // With threads, each run may differ or not, and none is wrong for that.
   const isChecked = result.hasThreads === true ? isLast || judged.verdict !== "valid" : isFirst;
   const isRepeated = isChecked && isRepeatable(result);
   const again = isRepeated ? withUndeliveredFailed(await runAside(settings, parts, tools.watcher.onProgress)) : null;
-  const run = { result, judged, seed: settings.seed, ...comparison(result, again) };
-  if (judged.verdict === "invalid" || !mayVary(run, parts)) return run;
-  return withVariant(run, await confirmHang(run, { settings, tools, runOne: runChecked }));
+  return { result, judged, seed: settings.seed, ...comparison(result, again) };
 }
 
 /** The smallest variant of a failing run that fails too. Any other run stays as it is. */
 export async function shrinkRun(run: SeedRun, parts: SeedParts & ShrinkParts): Promise<SeedRun> {
-  if (run.judged.verdict !== "invalid" || !mayVary(run, parts)) return run;
-  const { result, judged, shrunk } = run;
-  return withVariant(run, await smallestFailure({ result, judged, variant: shrunk?.variant }, parts));
+  const { result, judged } = run;
+  const mayVary = parts.mayShrink && isRepeatable(result) && !isErratic(run) && result.beganAtUs !== null;
+  if (judged.verdict !== "invalid" || !mayVary) return run;
+  const { variant, ...smallest } = await smallestFailure({ result, judged }, parts);
+  return variant === undefined ? run : { ...run, ...smallest, shrunk: { variant, from: sizeOf(result) } };
 }
 
 /** Executes a run whose logs and messages are not for the user. */
@@ -79,16 +75,6 @@ export function isErratic({ result, difference }: SeedRun): boolean {
 export function isRepeatable(result: RecordedRun): boolean {
   const isCostlyFailure = result.failure !== null && result.isCostly === true;
   return result.isVirtualTime === true && isComplete(result) && !isCostlyFailure;
-}
-
-function mayVary(run: SeedRun, { mayShrink }: SeedParts): boolean {
-  return mayShrink && isRepeatable(run.result) && !isErratic(run) && run.result.beganAtUs !== null;
-}
-
-function withVariant(run: SeedRun, varied: VariantRun | null): SeedRun {
-  if (varied?.variant === undefined) return run;
-  const { result, judged, variant } = varied;
-  return { ...run, result, judged, shrunk: { variant, from: run.shrunk?.from ?? sizeOf(run.result) } };
 }
 
 function isComplete(result: RecordedRun): boolean {

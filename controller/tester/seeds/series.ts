@@ -8,7 +8,7 @@ import type { TestSettings } from "../plan/settings.ts";
 import { drawSeries, type Tunable } from "../plan/swarm.ts";
 import { measureRun } from "../report/costs.ts";
 import type { ReportedRun } from "../report/figures.ts";
-import { runBaseline, servedIn, warmUpUsOf } from "../run/baseline-run.ts";
+import { surveyOf, warmUpUsOf } from "../run/calm-run.ts";
 import type { NodeProgram } from "../run/execute.ts";
 import { readLogs, restoreLogs } from "../run/node-logs.ts";
 import type { ShrinkParts } from "../shrink/variant-runs.ts";
@@ -65,8 +65,7 @@ function startWorkers({ workers }: SeriesPlan, { program, settings, watcher }: S
 
 async function planJobs({ fixed }: SeriesPlan, parts: SeriesParts): Promise<readonly Job[]> {
   const { settings, program, firstSeed, tools } = parts;
-  const calm = await runBaseline(settings, (each) => runAside(each, parts));
-  const baseline = servedIn(calm);
+  const calm = await runAside(surveyOf(settings), parts);
   const lacksWallClock = program.kind === "command" && !program.command.hasWallClock;
   const folder = mkdtempSync(join(tmpdir(), "adrift-series-"));
   tools.cleanup.remove(folder);
@@ -75,7 +74,6 @@ async function planJobs({ fixed }: SeriesPlan, parts: SeriesParts): Promise<read
   return drawSeries(basis, firstSeed).map(({ seed, draw }, place, { length }) => ({
     seed,
     draw,
-    baseline,
     isFirst: place === 0,
     isLast: place === length - 1,
     logFolder: join(folder, String(place)),

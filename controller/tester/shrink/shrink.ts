@@ -34,7 +34,7 @@ export class Shrinker {
 
   constructor(failed: VariantRun, settings: Pick<RunSettings, "durationUs" | "swarm">) {
     this.smallest = failed;
-    this.#variant = failed.variant ?? variantOf(failed.result, settings);
+    this.#variant = variantOf(failed.result, settings);
   }
 
   *search(): Shrinking {
@@ -96,19 +96,24 @@ export class Shrinker {
     if (this.#tried.has(key)) return false;
     const run = yield { variant, following };
     this.#tried.add(key);
-    if (run === null || kindOfFailure(run.judged) !== kindOfFailure(this.smallest.judged)) return false;
+    if (run === null || kindOfFailure(run) !== kindOfFailure(this.smallest)) return false;
     [this.smallest, this.#variant] = [run, variant];
     return true;
   }
 }
 
-/** The first broken promise. Requests that hang must have the same type, and a program must end with the same words. */
-export function kindOfFailure({ promises }: JudgedRun): string | null {
-  const wrong = promises.find(({ verdict }) => verdict === "invalid");
+/**
+ * The first broken promise. Requests that hang must have the same type, and a program must end with the same words. A failure
+ * of the load must not move into the probes, which would keep a needless fault just to be sent.
+ */
+export function kindOfFailure({ result, judged }: VariantRun): string | null {
+  const wrong = judged.promises.find(({ verdict }) => verdict === "invalid");
   if (wrong === undefined) return null;
-  if (wrong.name === hangPromise) return `${wrong.name} ${wrong.calls[0]?.request.type}`;
+  const phase = result.calls.some(({ isFinal }) => isFinal) ? "ending" : "load";
+  const hasProbed = result.recovery?.ofModel?.hasProbed === true;
   // Names, numbers and quoted messages differ between runs.
-  return wrong.name === "program" ? wrong.reason.replaceAll(/\{.*|\S*\d\S*/gs, "") : wrong.name;
+  const words = wrong.name === "program" ? `${phase} ${result.failure?.message.replaceAll(/\{.*|\S*\d\S*/gs, "")}` : "";
+  return `${wrong.name} ${hasProbed} ${wrong.name === hangPromise ? wrong.calls[0]?.request.type : words}`;
 }
 
 function shownCalls({ promises }: JudgedRun) {

@@ -1,9 +1,8 @@
-/** Runs variants of a run in virtual time: to decide whether a request hangs, and to make a failure small. */
+/** Runs variants of a run in virtual time, to make a failure small. */
 
 import { isDeepStrictEqual } from "node:util";
 import { YamlFileError } from "../../../hardware/bench.ts";
 import { UserError } from "../../base/shell.ts";
-import { suspectOf, worksWithOthers } from "../clients/unanswered.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import { OutsideWorld } from "../programs/failures.ts";
 import type { ExecuteRun, RunTools } from "../run/execute.ts";
@@ -13,15 +12,7 @@ import { judgeRun } from "../verdict/judge.ts";
 import { withUndeliveredFailed } from "../verdict/undelivered.ts";
 import { type Outcome, type Screener, Screening, type Trial } from "./screening.ts";
 import { type Attempt, kindOfFailure, Shrinker, type Shrinking } from "./shrink.ts";
-import {
-  cutAfter,
-  type RunSize,
-  settingsOfVariant,
-  sizeOf,
-  type Variant,
-  type VariantRun,
-  variantOf,
-} from "./variant.ts";
+import { type RunSize, settingsOfVariant, sizeOf, type Variant, type VariantRun } from "./variant.ts";
 
 /** How the original run was made. */
 export type VariantParts = { readonly settings: RunSettings; readonly tools: RunTools; readonly runOne: ExecuteRun };
@@ -63,26 +54,8 @@ async function shrinkWithShortWaits(failed: VariantRun, parts: ShrinkParts): Pro
   const logs = readLogs(tools.logFolder);
   const small = await shrink(failed, parts, shortWaitMs);
   const confirmed = small === failed || !small.variant ? null : await runVariant(small.variant, parts);
-  if (confirmed !== null && kindOfFailure(confirmed.judged) === kindOfFailure(failed.judged)) return confirmed;
+  if (confirmed !== null && kindOfFailure(confirmed) === kindOfFailure(failed)) return confirmed;
   restoreLogs(tools.logFolder, logs);
-  return null;
-}
-
-/** Faults may excuse a request that hangs anyway. So repeats the run without those after it, and then without any. */
-export async function confirmHang({ result }: VariantRun, parts: VariantParts): Promise<VariantRun | null> {
-  const { workload } = parts.settings;
-  const suspect = result.faults.length === 0 ? null : suspectOf(result, workload);
-  if (suspect === null) return null;
-  const whole = variantOf(result, parts.settings);
-  const { drawn: earlier } = cutAfter(whole, suspect.atUs - (result.beganAtUs ?? 0));
-  const mayDecide = earlier.length > 0 && !worksWithOthers(suspect.message.dest, result);
-  for (const drawn of [...(mayDecide ? [earlier] : []), []]) {
-    const logs = readLogs(parts.tools.logFolder);
-    const run = await runVariant({ ...whole, drawn }, parts);
-    // After Ctrl-C the question is open, so the original must not count as valid.
-    if (run?.judged.verdict === "invalid" || run?.result.interrupted === true) return run;
-    restoreLogs(parts.tools.logFolder, logs);
-  }
   return null;
 }
 
@@ -91,7 +64,7 @@ export async function screenVariant({ variant, recoveryMs }: Trial, parts: Varia
   const run = await runVariant(variant, { ...parts, settings: withRecovery(parts.settings, recoveryMs) });
   return run === null || run.result.interrupted
     ? null
-    : { kind: kindOfFailure(run.judged), weight: weightOf(run.result) };
+    : { kind: kindOfFailure(run), weight: weightOf(run.result) };
 }
 
 /** @param recoveryMs Replaces that of the model file. */
@@ -108,7 +81,7 @@ async function shrink(failed: VariantRun, parts: ShrinkParts, recoveryMs?: numbe
   const screening = new Screening(screeners, recoveryMs, watcher);
   const attempt = async ({ variant, following }: Attempt): Promise<VariantRun | null> => {
     const outcome = await screening.outcomeOf(variant);
-    if (outcome !== null && outcome.kind !== kindOfFailure(failed.judged)) {
+    if (outcome !== null && outcome.kind !== kindOfFailure(failed)) {
       attempts += outcome.weight;
       return null;
     }
@@ -157,11 +130,9 @@ async function runVariant(variant: Variant, parts: VariantParts): Promise<Varian
       await parts.runOne(settings, { cleanup, logFolder, watcher, awaitsLog: true }),
     );
     const workloadSettings = { ...settings.workloadSettings, checkStepsMax };
-    // Among few requests, even a correct program may miss a share of answers.
-    const judged = judgeRun(result, { ...settings, workloadSettings, availability: null });
-    // Nor need each type of request succeed.
-    const promises = judged.promises.filter(({ name, verdict }) => name !== "answers" || verdict !== "unknown");
-    return { result: { ...result, drawn: variant.drawn }, judged: { ...judged, promises }, variant };
+    // Among few requests, even a correct program may miss a share of answers, or a kind of request.
+    const judged = judgeRun(result, { ...settings, workloadSettings, availability: null, isOfSeries: true });
+    return { result: { ...result, drawn: variant.drawn }, judged, variant };
   } catch (error) {
     if (error instanceof UserError || error instanceof YamlFileError || error instanceof OutsideWorld) return null;
     throw error;

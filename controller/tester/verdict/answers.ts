@@ -1,23 +1,30 @@
-/** Judges whether each type of request has succeeded at all. */
+/** Judges whether each kind of request has succeeded at all, and enough of all. A series judges that for its runs together. */
 
 import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Body } from "../../../device/node/message.ts";
 import { broken, type Call, kept, keyOf } from "../../check/workloads/calls.ts";
+import { isHttpRequest } from "../../check/workloads/http-calls.ts";
 import { endOfWait } from "../../experiment/analysis/machine-stalls.ts";
 import { bodyText } from "../clients/body-text.ts";
 import { begunResponseType } from "../clients/http/open-response.ts";
 import { extraField, type Workload } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
 import type { Finding } from "./doubts.ts";
+import { withoutUnreadStreams } from "./streams.ts";
+
+type AvailabilityDemands = { readonly workload: Workload; readonly availability: number | null };
 
 /** Fewer requests between faults may all have met nodes that were still recovering. */
 const calmCallsMin = 5;
 
-/** Checks that each type of request succeeded at least once. If one had no real chance, the run is undecided. */
-export function judgeAnswers(calls: readonly Call[], workload: Workload, result: RecordedRun): Finding {
-  const requested = new Set(calls.map(({ request }) => request.type ?? ""));
-  for (const type of requested) {
-    const ofType = calls.filter(({ request }) => request.type === type);
+/** Checks that each kind of request succeeded at least once. If one had no real chance, the run is undecided. */
+export function judgeAnswers(result: RecordedRun, workload: Workload): Finding {
+  const calls = countedCalls(result, workload);
+  // A model has checked a kind also if only a probe has succeeded.
+  const tried = workload.isUserDefined === true ? withoutUnreadStreams(result.calls) : calls;
+  for (const [type, ofType] of Map.groupBy(tried, ({ request }) =>
+    isHttpRequest(request) ? request.method : request.type,
+  )) {
     if (ofType.some(({ outcome }) => outcome === "ok")) continue;
     const error = ofType.find(({ answer }) => answer !== null)?.answer;
     const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
@@ -42,6 +49,35 @@ export function judgeAnswers(calls: readonly Call[], workload: Workload, result:
     "answers",
     `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
   );
+}
+
+/** `null` if no share of successes is demanded. */
+export function judgeAvailability(
+  result: RecordedRun,
+  { workload, availability }: AvailabilityDemands,
+): Finding | null {
+  // A fault that found no file to damage has still killed its server.
+  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
+  const isTotal = workload.isAlwaysAvailable === true && isCalm && result.calls.some(({ outcome }) => outcome !== "ok");
+  const demanded = availability ?? (isTotal ? 1 : null);
+  if (demanded === null || result.interrupted) return null;
+  const calls = countedCalls(result, workload);
+  const failed = calls.filter(({ outcome }) => outcome !== "ok");
+  const part = calls.length === 0 ? 1 : 1 - failed.length / calls.length;
+  const percent = (value: number) => `${(Math.floor(value * 1_000) / 10).toFixed(1)} %`;
+  const reason = `${percent(part)} of ${calls.length} requests succeeded, and ${percent(demanded)} must.`;
+  if (part >= demanded) return kept("availability", reason);
+  const allowed = calls.length - Math.ceil(demanded * calls.length);
+  return {
+    ...broken("availability", reason, failed.slice(0, 1)),
+    witnesses: [{ kind: "errors", calls: failed, allowed }],
+  };
+}
+
+/** Final requests that are repeated until they succeed show nothing about the share of answers. */
+function countedCalls({ calls, recovery }: RecordedRun, workload: Workload): readonly Call[] {
+  const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
+  return withoutUnreadStreams(isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls);
 }
 
 /** A client whose call has an unknown outcome makes no other, so a note to it is about that call. */

@@ -7,10 +7,11 @@ import type { RecordedRun } from "../run/result.ts";
 
 /** What shows that a promise is broken. */
 export type Witness =
-  | { readonly kind: "wrong answer" | "exit"; readonly atUs: number }
+  /** A `silence` has lasted to a deadline that does not count stalls. */
+  | { readonly kind: "wrong answer" | "exit" | "silence"; readonly atUs: number }
   /** More than `allowed` of these calls have failed. */
   | { readonly kind: "errors"; readonly calls: readonly Call[]; readonly allowed?: number }
-  /** A node has failed each of these calls, long after it should have recovered. */
+  /** All of these calls have failed, long after the nodes should have recovered. */
   | { readonly kind: "outage"; readonly calls: readonly Call[] }
   /** Something has not arrived in this time, or for `no progress`, the nodes have not found a leader in it. */
   | { readonly kind: "wait" | "no progress"; readonly fromUs: number; readonly toUs: number };
@@ -49,6 +50,7 @@ function mayCause({ causes, fromUs = 0 }: Doubt, witness: Witness): boolean {
     case "wrong answer":
       return causes === "wrong answers" && fromUs <= witness.atUs;
     case "exit":
+    case "silence":
       return fromUs <= witness.atUs;
     case "errors":
       return witness.calls.filter((call) => endOfWait(call) < fromUs).length <= (witness.allowed ?? 0);
@@ -64,14 +66,16 @@ function mayCause({ causes, fromUs = 0 }: Doubt, witness: Witness): boolean {
 
 /** A stall makes things late, and timeouts fire. It never makes a correct program answer wrongly, or end. */
 function mayStall(stalls: MachineStalls, witness: Witness): boolean {
+  const isStruck = (call: Call): boolean => call.answer !== null && stalls.overlap(call);
   switch (witness.kind) {
     case "wrong answer":
     case "exit":
+    case "silence":
       return false;
     case "errors":
-      return witness.calls.filter((call) => !stalls.hinder(call)).length <= (witness.allowed ?? 0);
+      return witness.calls.filter((call) => !stalls.hinder(call) && !isStruck(call)).length <= (witness.allowed ?? 0);
     case "outage":
-      return witness.calls.every((call) => stalls.overlap(call));
+      return witness.calls.every(isStruck);
     case "wait":
       return stalls.shortenWait(witness.fromUs, witness.toUs);
     case "no progress":

@@ -125,16 +125,20 @@ const noServiceTraffic =
 /** Returns a test of whether a fault has touched traffic, or need not. */
 function trafficTest(result: Recorded): (fault: NodeFault) => boolean {
   if (result.touches === undefined) return ({ missedTraffic }) => missedTraffic !== true;
-  const ofFlights = flightsBetweenNodes(result).map(({ lost, atUs }) => ({
-    by: lost === "cut" ? lost : "noise",
-    atUs,
-  }));
-  const touches = [...result.touches, ...ofFlights];
+  const touches = allTouches(result);
   return ({ kind, fromUs, toUs }) => {
     if (result.isConfined === true && meansOnBoards(kind, true) !== "forwarders") return true;
     const wanted = touchOfKind[nemesisKind(kind)];
     return wanted === undefined || touches.some(({ by, atUs }) => by === wanted && fromUs <= atUs && atUs <= toUs);
   };
+}
+
+/** The touches of sockets, and of the messages between nodes. */
+export function allTouches(result: Recorded): readonly Touch[] {
+  const ofFlights = flightsBetweenNodes(result).map(
+    ({ lost, atUs }): Touch => ({ by: lost === "cut" ? lost : "noise", atUs }),
+  );
+  return [...(result.touches ?? []), ...ofFlights];
 }
 
 /** The faults that count. A power cut that has lost nothing for lack of reach counts as a crash. */

@@ -9,21 +9,20 @@ import { wordedFor } from "../../check/raft/wording.ts";
 import { broken, type Call, type Judged, kept } from "../../check/workloads/calls.ts";
 import type { Losses } from "../../check/workloads/losses.ts";
 import type { ServerSettings } from "../../experiment/programs/server-settings.ts";
-import { countHanging } from "../clients/unanswered.ts";
+import { demandsAnswers, findHanging } from "../clients/unanswered.ts";
 import { isLaterStage, stageNames } from "../plan/stage-names.ts";
 import { linearizableStore } from "../plan/workloads/registers.ts";
 import { settleUs, type Workload, type WorkloadSettings } from "../plan/workloads/workload.ts";
 import type { ProgramFailure } from "../programs/failures.ts";
 import { isVoid, type RecordedRun, withDoubts } from "../run/result.ts";
-import { judgeAnswers, spanOf } from "./answers.ts";
+import { judgeAnswers, judgeAvailability, spanOf } from "./answers.ts";
 import { applyDoubts, type Finding, type Witness, wrongAnswerIn } from "./doubts.ts";
+import { judgeErrors } from "./errors.ts";
 import { type AskedFaults, judgeFaults } from "./faults.ts";
 import { judgeHangs } from "./hangs.ts";
-import { judgeRoutes } from "./http-routes.ts";
 import { lateDoubts } from "./late-doubts.ts";
 import { judgeWithLosses } from "./losses.ts";
 import { judgeRecovery, withWait } from "./recovery.ts";
-import { withoutUnreadStreams } from "./streams.ts";
 
 /** The requirements that a run must meet. */
 export type RunDemands = AskedFaults & {
@@ -31,8 +30,9 @@ export type RunDemands = AskedFaults & {
   readonly workloadSettings: WorkloadSettings;
   /** The fraction of requests that must succeed; `null` for any. */
   readonly availability: number | null;
+  readonly allowsErrors?: boolean;
   readonly network?: ServerSettings | undefined;
-  /** A short run need not have each kind of request and of fault. The series judges those for all its runs together. */
+  /** One of several runs need not have each kind of request and of fault. The test judges those for all its runs together. */
   readonly isOfSeries?: boolean;
 };
 
@@ -60,7 +60,9 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
   const checked = checkRaft(result, isWhole && workload === linearizableStore);
   const isRead = calls.some(({ isFinal, node }) => isFinal && result.recovery?.answering.includes(node));
   const losses = isRead && !isVoid(result) ? workload.losses?.(calls) : undefined;
-  const findings = [...judgeRaft(checked, result), ...judgeCalls(result, demands, isWhole, losses)];
+  const hanging = isWhole && workload.demands !== undefined ? findHanging(result.events, workload) : undefined;
+  const hang = hanging !== undefined && demandsAnswers(result, workload) ? judgeHangs(hanging, result) : null;
+  const findings = [...judgeRaft(checked, result), ...judgeCalls(result, demands, { isWhole, losses, hang })];
   if (isWhole && demands.isOfSeries !== true) findings.push(...judgeFaults(demands, result));
   if (unended !== "") findings.push({ name: "faults", verdict: "unknown", reason: unended, calls: [] });
   if (result.stuckLock !== undefined && failure === null)
@@ -74,7 +76,7 @@ export function judgeRun(result: RecordedRun, demands: RunDemands): JudgedRun {
     verdict: worstOf(promises) ?? (interrupted ? "unknown" : "valid"),
     promises,
     lostWrites: losses?.count,
-    hangingRequests: isWhole ? countHanging(result, workload) : undefined,
+    hangingRequests: hanging?.filter(({ hasBegun }) => !hasBegun).length,
     violation: violation && { ...violation, rule: wordedFor(result.library, violation.rule) },
   };
 }
@@ -121,13 +123,11 @@ function judgeRaft(checked: CheckedReports | null, result: RecordedRun): readonl
   return [kept("raft", `The reports show ${shown}, and break none of Raft's invariants.${limit}`)];
 }
 
+/** `isWhole`: whether the run has reached its end. */
+type Found = { readonly isWhole: boolean; readonly losses: Losses | undefined; readonly hang: Finding | null };
+
 /** If the program failed, nothing is said about its answers, since all else follows from that. */
-function judgeCalls(
-  result: RecordedRun,
-  demands: RunDemands,
-  isWhole: boolean,
-  losses: Losses | undefined,
-): readonly Finding[] {
+function judgeCalls(result: RecordedRun, demands: RunDemands, { isWhole, losses, hang }: Found): readonly Finding[] {
   const { failure, calls, stage, recovery } = result;
   if (failure !== null) return [judgeFailure(failure, result)];
   const { workload, workloadSettings, network } = demands;
@@ -140,35 +140,18 @@ function judgeCalls(
   const judgeData = () =>
     hasLost
       ? judgeWithLosses(calls, judge, losses, network.allowsLostWrites === true)
-      : [withWait(judge(calls), result)];
-  const recovered = judgeRecovery(result, (demands.availability ?? 0) > 0);
+      : [withWait(judge(calls), result, workload)];
+  const errors = workload.demands === undefined || demands.allowsErrors === true ? null : judgeErrors(result, workload);
+  const isSilent = hang !== null && recovery?.ofModel?.outage?.calls.at(-1)?.answer === null;
+  const recovered = isSilent ? null : judgeRecovery(result, workload, (demands.availability ?? 0) > 0);
+  const isAlone = demands.isOfSeries !== true;
   return [
     ...(hasAnswers ? judgeData().map((each) => withFinalWitnesses(each, result)) : []),
-    ...(isWhole ? judgeHangs(result, workload) : []),
-    ...(demands.isOfSeries === true ? recovered : judgeService(result, demands, recovered)),
-  ];
-}
-
-/** Whether each kind of request has succeeded, and enough of all. `recovered` goes between the two. */
-export function judgeService(
-  result: RecordedRun,
-  demands: RunDemands,
-  recovered: readonly Finding[],
-): readonly Finding[] {
-  const { calls, interrupted, recovery } = result;
-  const { workload } = demands;
-  // A fault that found no file to damage has still killed its server.
-  const isCalm = result.faults.length === 0 && (result.idleFaults ?? []).length === 0;
-  const isTotal = workload.isAlwaysAvailable === true && isCalm;
-  const availability = demands.availability ?? (isTotal && calls.some(({ outcome }) => outcome !== "ok") ? 1 : null);
-  // Such final requests are repeated until they succeed, so they show nothing about the share of answers.
-  const isRepeated = recovery?.reads === "every key" || workload.isUserDefined === true;
-  const counted = withoutUnreadStreams(isRepeated ? calls.filter(({ isFinal }) => !isFinal) : calls);
-  return [
-    (workload.http && judgeRoutes(counted, result.faults)) ?? judgeAnswers(counted, workload, result),
-    ...recovered,
-    ...(availability === null || interrupted ? [] : [judgeAvailability(counted, availability)]),
-  ];
+    hang,
+    errors ?? (isAlone ? judgeAnswers(result, workload) : null),
+    recovered,
+    isAlone ? judgeAvailability(result, demands) : null,
+  ].filter((each) => each !== null);
 }
 
 function judgeFailure({ message }: ProgramFailure, { events, library, isFlooded }: RecordedRun): Finding {
@@ -189,17 +172,4 @@ function withFinalWitnesses(judged: Judged, { calls, recovery }: RecordedRun): F
     ...finals.flatMap((call): Witness[] => (call.outcome === "ok" ? [] : [{ kind: "errors", calls: [call] }])),
   ];
   return { ...judged, witnesses };
-}
-
-function judgeAvailability(calls: readonly Call[], demanded: number): Finding {
-  const failed = calls.filter(({ outcome }) => outcome !== "ok");
-  const part = calls.length === 0 ? 1 : 1 - failed.length / calls.length;
-  const percent = (value: number) => `${(Math.floor(value * 1_000) / 10).toFixed(1)} %`;
-  const reason = `${percent(part)} of ${calls.length} requests succeeded, and ${percent(demanded)} must.`;
-  if (part >= demanded) return kept("availability", reason);
-  const allowed = calls.length - Math.ceil(demanded * calls.length);
-  return {
-    ...broken("availability", reason, failed.slice(0, 1)),
-    witnesses: [{ kind: "errors", calls: failed, allowed }],
-  };
 }

@@ -3,13 +3,10 @@
 import { count } from "../../base/words.ts";
 import type { Call } from "../../check/workloads/calls.ts";
 import { isOpenStream } from "../../check/workloads/http-calls.ts";
-import { kindsOf } from "../clients/recovery/baseline.ts";
 
-/** The calls that could have succeeded. No call to the route of such a stream can. If none has succeeded, all remain. */
+/** The calls that could have succeeded. If none has, all remain. */
 export function withoutUnreadStreams(calls: readonly Call[]): readonly Call[] {
-  const routes = new Set(calls.filter(isUnreadStream).map(routeOf));
-  if (routes.size === 0 || calls.every(({ outcome }) => outcome !== "ok")) return calls;
-  return calls.filter((call) => call.outcome === "ok" || "readEvents" in call.request || !routes.has(routeOf(call)));
+  return calls.some(({ outcome }) => outcome === "ok") ? calls.filter((call) => !isUnreadStream(call)) : calls;
 }
 
 /** A caveat if there are any. */
@@ -18,15 +15,11 @@ export function unreadStreamCaveats(calls: readonly Call[]): readonly string[] {
   const [first] = streams;
   if (first === undefined) return [];
   return [
-    `${count(streams.length, "request")}, such as "${routeOf(first)}", got a stream that did not end, so the model could not ` +
+    `${count(streams.length, "request")}, such as "${first.request["method"]} ${first.request["path"]}", got a stream that did not end, so the model could not ` +
       "check it. To check its first events, add readEvents: 1 or more to the request.",
   ];
 }
 
 function isUnreadStream({ request, answer }: Call): boolean {
   return answer !== null && isOpenStream(answer) && !("readEvents" in request);
-}
-
-function routeOf({ request }: Call): string {
-  return kindsOf(request)[0] ?? "";
 }

@@ -15,7 +15,7 @@
 import { createRandom, type Random, shuffled } from "../../../../device/random.ts";
 import type { BenchAction } from "../../../base/bench-action.ts";
 import type { FaultInjector } from "../../../experiment/fault-injector.ts";
-import { whyImpossible } from "../../../experiment/fault-kinds.ts";
+import { type NodeSetup, whyImpossible } from "../../../experiment/fault-kinds.ts";
 import type { Fault } from "../../../experiment/model.ts";
 import { hasBackingLinks } from "../../../experiment/programs/backing.ts";
 import type { Occurrence } from "../../../experiment/schedule.ts";
@@ -50,7 +50,9 @@ const awaitedAt: Partial<Record<Moment, Awaited>> = { ending: "service", electio
 const pollEveryUs = 50_000;
 
 /** The kinds of faults that a run is asked to draw. */
-export function drawnKinds(settings: TestSettings): readonly NodeFaultKind[] {
+export function drawnKinds(
+  settings: NodeSetup & Pick<TestSettings, "faults" | "hasAllFaults" | "offeredFaults" | "swarm">,
+): readonly NodeFaultKind[] {
   const { faults, hasAllFaults, offeredFaults = [], swarm } = settings;
   if (swarm !== undefined) return faults;
   const ofBacking = backingFaultKinds.filter((kind) => whyImpossible(kind, settings) === null);

@@ -34,7 +34,7 @@ function startRequests({ requests, finalReads, ending }: RequestScript): Request
     final: () => null,
     readBack: () => finalReads,
     ending: {
-      nextProbe: next,
+      nextLike: next,
       readAgain: () => ending?.laterReads ?? [],
       findDoubts: () => (doubts.length === 0 ? [] : (doubts.shift() ?? null)),
     },

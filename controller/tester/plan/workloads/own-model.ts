@@ -16,6 +16,7 @@ import { judgeByModel, modelCallOf } from "../../../check/workloads/model-calls.
 import { findNonJson } from "../../../check/workloads/model-misfit.ts";
 import { DrawAhead, type DrawContext } from "./draw-ahead.ts";
 import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
+import { mostLike } from "./likeness.ts";
 import type { Doubts, EndDecisions, EndDemands, Requests, Workload } from "./workload.ts";
 
 /** The exports of a model file. The results of its functions are not yet validated. */
@@ -47,8 +48,8 @@ export const modelProtocol = {
 } as const;
 
 const rehearsedRequests = 100;
-/** How often the generator is asked for one probe. Only the last of these requests is sent. */
-const probeDrawsMax = 20;
+/** How often the generator is asked for one probe. Only one of these requests is sent. */
+const candidatesMax = 200;
 
 /** The workload of a model file. */
 export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
@@ -163,16 +164,15 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
     return request;
   };
   const allReads = () => run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
+  function* candidates(client: number): Iterable<Body> {
+    for (let attempt = 0; attempt < candidatesMax; attempt += 1)
+      yield make(`probe ${requests.length} ${attempt}`, () => ({ index: requests.length, client, calls }));
+  }
   const ending: EndDecisions = {
-    nextProbe: (client, isWanted) => {
-      for (let attempt = 1; ; attempt += 1) {
-        const request = draw(client, `probe ${requests.length} ${attempt}`);
-        if (attempt === probeDrawsMax || isWanted(request)) return take(request);
-      }
-    },
+    nextLike: (client, example) => take(run("generate", () => mostLike(example, candidates(client)))),
     readAgain: (changes) => {
       const all = allReads();
-      laterReads = changes === null ? all : run("check", () => readsAbout(model, changes, all));
+      laterReads = run("check", () => readsAbout(model, changes, all));
       return laterReads;
     },
     findDoubts: (settled, open, scope, isLast) => {

@@ -31,7 +31,7 @@ export type Workload = {
   readonly isAlwaysAvailable?: true;
   /** How long a client waits for an answer, if it differs from the default. */
   readonly patienceMs?: number;
-  /** Whether a request may stay unanswered although no fault has touched it. Without this function, all may. */
+  /** For a model file: whether a request may stay unanswered. */
   readonly mayWait?: (request: Body) => boolean;
   /** Set for a model file. */
   readonly demands?: EndDemands;
@@ -53,24 +53,14 @@ export type Workload = {
 export type EndDemands = {
   /** How long a run waits for the nodes to recover, and for replicas to catch up. */
   readonly recoveryMs: number;
-  /** Whether each kind of request must work again after the last fault. */
+  /** Whether the nodes must serve again after the last fault. */
   readonly mustRecover: boolean;
   /** Whether a node that has stayed up must answer each request in the end, whatever the faults were. */
   readonly mustAnswer: boolean;
 };
 
 /** The demands of a model file that states none. */
-export const defaultDemands: EndDemands = { recoveryMs: 180_000, mustRecover: true, mustAnswer: false };
-
-/** At how many nodes a kind of request works at once while there is no fault. */
-export type ServedKind = {
-  readonly kind: string;
-  readonly nodes: number;
-  /** The same without the nodes at which it has also failed, as it does at a shard. */
-  readonly steadyNodes: number;
-  /** Set if this is about the final reads, and not about the generator's requests. */
-  readonly isFinal?: true | undefined;
-};
+export const defaultDemands: EndDemands = { recoveryMs: 180_000, mustRecover: true, mustAnswer: true };
 
 /** The expected content of each field of an answer. */
 export type AnswerFields = { readonly [field: string]: FieldKind };
@@ -123,10 +113,10 @@ export type Requests = {
 
 /** What the end of a run asks a model file. */
 export type EndDecisions = {
-  /** Like `next`, but prefers a request that is wanted, if the generator may make one now. */
-  nextProbe(client: number, isWanted: (request: Body) => boolean): Body;
-  /** The final reads that can show the effects of these requests; with `null`, all final reads. */
-  readAgain(changes: readonly Body[] | null): readonly Body[];
+  /** Like `next`, but prefers a request that resembles the example. */
+  nextLike(client: number, example: Body): Body;
+  /** The final reads that can show the effects of these requests. */
+  readAgain(changes: readonly Body[]): readonly Body[];
   /** See `check/workloads/doubted-reads.ts`. */
   findDoubts(settled: readonly Call[], open: readonly Call[], scope: readonly Body[] | null, isLast: boolean): Doubts;
 };
@@ -150,8 +140,6 @@ export type RequestScript = {
   readonly ending?:
     | { readonly demands: EndDemands; readonly laterReads: readonly Body[]; readonly doubts: readonly Doubts[] }
     | undefined;
-  /** See `RunSettings.baseline`. */
-  readonly baseline?: readonly ServedKind[] | undefined;
   /** When the requests before the final ones were sent. Not stored. */
   readonly slots?: readonly Slot[] | undefined;
 };

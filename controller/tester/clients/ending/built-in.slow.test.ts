@@ -1,17 +1,18 @@
 /** What the end of a run finds, and how long it waits. */
 
 import { expect, test } from "vitest";
-import { createRandom } from "../../../device/random.ts";
-import { EventQueue } from "../../../sim/kernel/queue.ts";
-import { parseExperiment } from "../../experiment/experiment.ts";
-import { meshBench } from "../plan/node-bench.ts";
-import { workloads } from "../plan/workloads/index.ts";
-import { linearizableStore } from "../plan/workloads/registers.ts";
-import { evidenceRows } from "../report/evidence.ts";
-import { noFaults, tryProgram } from "../run/run.fixture.ts";
-import { judgeRun } from "../verdict/judge.ts";
-import { Clients } from "./clients.ts";
-import { FinalRequests } from "./final-requests.ts";
+import { createRandom } from "../../../../device/random.ts";
+import { EventQueue } from "../../../../sim/kernel/queue.ts";
+import { parseExperiment } from "../../../experiment/experiment.ts";
+import { meshBench } from "../../plan/node-bench.ts";
+import { workloads } from "../../plan/workloads/index.ts";
+import { linearizableStore } from "../../plan/workloads/registers.ts";
+import { evidenceRows } from "../../report/evidence.ts";
+import { noFaults, tryProgram } from "../../run/run.fixture.ts";
+import { judgeRun } from "../../verdict/judge.ts";
+import { Clients } from "../clients.ts";
+import { endBuiltIn } from "./built-in.ts";
+import { start } from "./routine.ts";
 
 const second = 1_000_000;
 const { faults: scheduled } = parseExperiment(
@@ -74,7 +75,11 @@ test("given a store that never recovers, then it is unknown, or invalid if any a
 });
 
 /** The end of a run of servers that answer after `delayUs` with `answerOf(node, nowUs)`, or not at all after `null`. */
-function endWith(name, answerOf, { calls = [], delayUs = 0, ...conditions } = {}) {
+function endWith(
+  name,
+  answerOf,
+  { calls = [{ node: "n0", outcome: "ok", request: { type: "other" }, answer: {} }], delayUs = 0, ...conditions } = {},
+) {
   const queue = new EventQueue();
   const receivers = new Map();
   const world = {
@@ -101,9 +106,9 @@ function endWith(name, answerOf, { calls = [], delayUs = 0, ...conditions } = {}
   let [names, ended] = [0, null];
   const parts = { world, clients, requests, calls, boards, patienceUs: second, newClient: () => `c${names++}` };
   const settings = { workload: workloads[name], bench: meshBench(2), network: {}, requestsPerSecond: 20 };
-  new FinalRequests(settings, parts, (_, recovery) => {
+  start(endBuiltIn(settings, parts), (recovery) => {
     ended = { ...recovery, seconds: Math.floor(recovery.toUs / second) };
-  }).begin(true);
+  });
   while (queue.step());
   return ended;
 }

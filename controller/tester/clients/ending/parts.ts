@@ -1,19 +1,20 @@
-/** What the end of a run uses and finds. `final-requests.ts` ends those of built-in workloads, and `recovery/` those of model files. */
+/** What the end of a run uses and finds. */
 
-import type { NodeWorld } from "../../../sim/nodes/nodes.ts";
-import type { Call } from "../../check/workloads/calls.ts";
-import type { EndDemands, Requests, ServedKind } from "../plan/workloads/workload.ts";
-import type { Clients } from "./clients.ts";
+import type { NodeWorld } from "../../../../sim/nodes/nodes.ts";
+import type { Call } from "../../../check/workloads/calls.ts";
+import type { Requests } from "../../plan/workloads/workload.ts";
+import type { Clients } from "../clients.ts";
+import type { Records } from "../unanswered.ts";
 
-/** What the final requests use. */
-export type FinalParts = {
+export type EndingParts = {
   readonly world: Pick<NodeWorld, "queue" | "nowUs">;
-  readonly clients: Clients;
+  readonly clients: Pick<Clients, "ask">;
   readonly requests: Requests;
-  /** All calls before the final ones. */
-  readonly calls: readonly Call[];
+  /** The history, to which the ending adds its calls. */
+  readonly calls: Call[];
   readonly patienceUs: number;
-  newClient(): string;
+  readonly newClient: () => string;
+  readonly records: () => Records;
   /** Missing unless the nodes are on boards. */
   readonly boards?: BoardConditions | undefined;
 };
@@ -42,45 +43,32 @@ export type Recovery = {
   readonly toUs: number;
   /** Set if the quiet time before the final requests was extended by all stalls of the machine. */
   readonly hasSettled?: true;
-  /** Set for a model file, which has rules of its own. `lacking` is then empty. */
+  /** Set for a model file. `lacking` is then empty. */
   readonly ofModel?: ModelRecovery;
 };
 
 /** What the end of a run with a model file has found. Durations do not count stalls of the machine. */
 export type ModelRecovery = {
-  readonly demands: EndDemands;
   /** The nodes with clients. */
   readonly nodes: readonly string[];
   /** The time from the last fault or write until the final reads were right; `null` if they never were, or there were none. */
   readonly agreedUs: number | null;
-  /** The time from the last fault until each kind of request had worked again; `null` if that was not shown. */
+  /** The time from the last fault until the probes had ended at each node; `null` if there was no fault, or they did not. */
   readonly servedUs: number | null;
+  /** Whether the generator has made requests after the last fault. */
+  readonly hasProbed: boolean;
   /** How many answers to final reads are in the history. */
   readonly answers: number;
-  /** Whether the final reads were still not right at the limit. */
+  /** Whether the final reads were still not right at the deadline. */
   readonly isOverdue: boolean;
-  readonly unanswered: UnansweredReads | null;
-  readonly outages: readonly Outage[];
-  /** The kinds of which the generator has made no further request. */
-  readonly untried: readonly string[];
+  readonly outage: Outage | null;
 };
 
-/** The final reads that too few nodes have answered. */
-export type UnansweredReads = {
-  readonly count: number;
-  /** For one of them: how many nodes had to answer it, and the last call of each that did not. */
-  readonly needed: number;
-  readonly failures: readonly Call[];
-  /** Whether any request of that one's kind has succeeded in this run. */
-  readonly hasKindWorked: boolean;
-};
-
-/** A kind of request that has not come back within the limit. */
-export type Outage = ServedKind & {
-  /** The nodes at which it works again. */
-  readonly serving: readonly string[];
-  /** Set if the generator has stopped making it before the limit. The nodes may have recovered since their failures. */
-  readonly isTooRare?: true;
-  /** The last call of each node at which it has only failed. Any other node was not asked often enough to show anything. */
-  readonly failures: readonly Call[];
+/** A request that was not served by the deadline. */
+export type Outage = {
+  /** `errors`: these are one node's failures after the deadline. `refusals`: these are the last answers of all nodes. */
+  readonly kind: "errors" | "refusals";
+  readonly calls: readonly Call[];
+  /** Set if the nodes need not have recovered, or the answers are no refusals. Then only the final reads are missing. */
+  readonly isExcused?: true;
 };

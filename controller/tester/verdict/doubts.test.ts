@@ -1,0 +1,51 @@
+import { describe, expect, test } from "vitest";
+import { voiding } from "../programs/doubt.ts";
+import { refusalDoubt } from "../programs/guard/refusals.ts";
+import { applyDoubts } from "./doubts.ts";
+
+const second = 1_000_000;
+const error = (at) => ({ outcome: "info", answer: {}, invokedAtUs: at * second, completedAtUs: at * second + 1 });
+const witnesses = {
+  "wrong answer": { kind: "wrong answer", atUs: 5 * second },
+  exit: { kind: "exit", atUs: 5 * second },
+  silence: { kind: "silence", atUs: 5 * second },
+  errors: { kind: "errors", calls: [error(4), error(5)] },
+  outage: { kind: "outage", calls: [error(4), error(4.5), error(5)] },
+};
+
+/** The witnesses that a run's trouble excuses. */
+function excusedBy(trouble) {
+  return Object.keys(witnesses).filter((kind) => {
+    const finding = { name: "promise", verdict: "invalid", reason: "", calls: [], witnesses: [witnesses[kind]] };
+    return applyDoubts([finding], { beganAtUs: 0, ...trouble })[0].verdict === "unknown";
+  });
+}
+
+const stall = (from, to) => ({ fromUs: from * second, toUs: to * second, lostUs: (to - from) * second });
+const all = Object.keys(witnesses);
+
+describe("a doubt excuses only what it can have caused", () => {
+  test("nothing from before its time", () => {
+    expect(excusedBy({ doubts: [voiding("Full.", 6 * second)] })).toEqual([]);
+    expect(excusedBy({ doubts: [voiding("Full.", 4.7 * second)] })).toEqual(["wrong answer", "exit", "silence"]);
+    expect(excusedBy({ doubts: [voiding("Full.")] })).toEqual(all);
+  });
+
+  test("a refused connection, a wrong answer only if the program may have kept its data in memory instead", () => {
+    const refused = (hasOwnData) => ({ doubts: [refusalDoubt(["stats.example:443"], undefined, hasOwnData)] });
+    expect(excusedBy(refused(false))).toEqual(["exit", "silence", "errors", "outage"]);
+    expect(excusedBy(refused(true))).toEqual(all);
+  });
+
+  test("stalls, no outage that goes on between them", () => {
+    expect(excusedBy({ stalls: [stall(3.8, 4.2), stall(4.8, 5.2)] })).toEqual(["errors"]);
+    expect(excusedBy({ stalls: [stall(0, 9)] })).toEqual(["errors", "outage"]);
+  });
+});
+
+test("a run that trouble has cut short is not valid", () => {
+  const finding = { name: "promise", verdict: "valid", reason: "", calls: [] };
+  expect(applyDoubts([finding], { doubts: [voiding("Full.", second)] })).toMatchObject([
+    { name: "bench", verdict: "unknown", reason: "Full." },
+  ]);
+});
