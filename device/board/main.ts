@@ -76,7 +76,7 @@ async function run(configuration: BoardConfiguration, log: Log, options: Options
     configuration,
     log,
     acceptsOrders: options.orders,
-    ...(options.lacks && { onLack: (lack) => report({ type: "lack", lack }) }),
+    ...(options.lacks && { onLack: (lack, isGuess = false) => report({ type: "lack", lack, isGuess }) }),
     // A board with a parent process is supervised by the parent, not by systemd.
     ...(process.send === undefined ? { environment: process.env } : {}),
     stopped: (reason) => {

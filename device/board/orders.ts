@@ -24,4 +24,4 @@ export type OrderReport =
   /** An order was executed. */
   | { readonly type: "done"; readonly order: Order["type"] }
   /** See `GatewayHost.onLack`. */
-  | { readonly type: "lack"; readonly lack: string };
+  | { readonly type: "lack"; readonly lack: string; readonly isGuess: boolean };

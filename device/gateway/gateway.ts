@@ -166,8 +166,8 @@ export type GatewayHost = {
   readonly sha1?: (bytes: Uint8Array) => string;
   /** Starts a program that lies beside the board's own, such as `lua`. Absent on a simulated board. */
   readonly startThread?: (program: string) => Thread;
-  /** Takes what a client has asked for that only the original server has, as part of a sentence. Only tests of clients set it. */
-  readonly onLack?: (lack: string) => void;
+  /** Only tests of clients set it. */
+  readonly onLack?: OnLack;
   /** Logs a warning. The same message is logged at most every ten seconds. */
   readonly warn: (message: string, details: Readonly<Record<string, string>>) => void;
 };
@@ -230,3 +230,10 @@ export type BoardFigures = {
   /** The number of voters, of followers that reply, and of those that vote and keep up. `null` unless this board leads. */
   readonly members: { readonly voters: number; readonly connected: number; readonly synced: number } | null;
 };
+
+/**
+ * Takes what a client has asked for that only the original server has, as part of a sentence.
+ *
+ * @param isGuess Set if the gateway only does not know it. The original may be newer, or refuse it too.
+ */
+export type OnLack = (lack: string, isGuess?: boolean) => void;

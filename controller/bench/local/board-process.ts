@@ -1,6 +1,7 @@
 /** A board as a process of this machine, with faults that it simulates on order. */
 
 import type { Order } from "../../../device/board/orders.ts";
+import type { OnLack } from "../../../device/gateway/gateway.ts";
 import type { JsonObject } from "../../../device/json.ts";
 import type { DiskCondition } from "../../base/bench-action.ts";
 import { inTime } from "../../base/in-time.ts";
@@ -15,7 +16,7 @@ export type BoardSettings = Omit<ProcessSettings, "channel"> & {
   /** The path of its `board.yaml`. */
   readonly configuration: string;
   /** See `GatewayHost.onLack`. */
-  readonly onLack?: ((lack: string) => void) | undefined;
+  readonly onLack?: OnLack | undefined;
 };
 
 /** Controls the process of one board. */
@@ -74,8 +75,8 @@ export class BoardProcess extends SupervisedProcess {
     return orders;
   }
 
-  #onMessage({ order, lack }: JsonObject, { onLack }: BoardSettings): void {
-    if (typeof lack === "string") onLack?.(lack);
+  #onMessage({ order, lack, isGuess }: JsonObject, { onLack }: BoardSettings): void {
+    if (typeof lack === "string") onLack?.(lack, isGuess === true);
     const first = this.#waiting.findIndex(({ type }) => type === order);
     for (const { done } of first === -1 ? [] : this.#waiting.splice(first, 1)) done();
   }

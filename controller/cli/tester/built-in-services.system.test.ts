@@ -90,6 +90,30 @@ test.each([
   expect(reasons).toMatch(reason);
 });
 
+test.each([
+  ["unknown", "", "if (sum === 20) await redis.call('NEWER').catch(() => redis.incr(key));", "the Redis command NEWER"],
+  [
+    "unknown",
+    "--real",
+    "if (sum === 20) await redis.call('NEWER').catch(() => process.exit(1));",
+    "the Redis command NEWER",
+  ],
+  [
+    "invalid",
+    "",
+    "if (sum === 3) return 0; if (sum === 20) await redis.call('NEWER').catch(() => process.exit(1));",
+    "",
+  ],
+  ["valid", "", "await redis.call('NEWER').catch(() => {});", ""],
+])(
+  "a command that only a newer Redis may know excuses only what follows it: %s %s",
+  async (verdict, options, more, reason) => {
+    const add = `const sum = await redis.incr(key); ${more} return sum;`;
+    const result = await testServer(atMostOnce, add, `${oneNode} --time-limit 3 --concurrency 1 ${options}`);
+    expect(result).toMatchObject({ verdict, reasons: expect.stringContaining(reason) });
+  },
+);
+
 test("a node must not have the host name of a service", async () => {
   await expect(testServer("", "", "--with kafka --nodes api,Kafka-1")).rejects.toThrow(/"Kafka-1" is the host name/);
 });

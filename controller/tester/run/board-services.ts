@@ -4,10 +4,15 @@ import { BenchFailure } from "../../base/bench.ts";
 import { NoVerdict } from "../../base/shell.ts";
 import { type AtEnd, startCleanly } from "../../bench/start-cleanly.ts";
 import type { BuiltInService } from "../../experiment/programs/backing.ts";
+import { voiding } from "../programs/doubt.ts";
+import { Lacks } from "../world/backing/lacks.ts";
 import { ServiceBoards } from "../world/backing/real-boards/service-boards.ts";
 import { ServiceRoutes } from "../world/backing/real-boards/service-routes.ts";
 import { UsualPort } from "../world/backing/real-boards/usual-port.ts";
 import type { StartRealService } from "./real-service.ts";
+
+/** A board reports a lack before it replies, but on another way, which the reply may overtake by this much. */
+const reportDelayUsMax = 250_000;
 
 /**
  * Starts empty services for each run, or throws `NoVerdict`.
@@ -15,11 +20,13 @@ import type { StartRealService } from "./real-service.ts";
  * @param needsUsualPorts Whether the nodes' `localhost` may be that of this process, without a guard that redirects its ports.
  */
 export function boardServices(services: readonly BuiltInService[], needsUsualPorts: boolean): StartRealService {
-  return async ({ bench }, forward) => {
+  return async ({ bench }, forward, nowUs) => {
+    const lacks = new Lacks();
+    const onLack = (lack: string, isGuess = false) => lacks.add(lack, isGuess, Math.max(0, nowUs() - reportDelayUsMax));
     const nodes = bench.boards.map(({ name }) => name);
     const routes = await ServiceRoutes.open(nodes, services, (node, upstream) => forward(node, upstream, true));
     const { boards, usualPorts, close } = await startCleanly(async (atEnd) => {
-      const boards = await ServiceBoards.start(services, routes.listenersOf, atEnd);
+      const boards = await ServiceBoards.start(services, routes.listenersOf, atEnd, onLack);
       routes.leadTo(boards);
       return { boards, usualPorts: needsUsualPorts ? await openUsualPorts(services, routes, atEnd) : [] };
     }).catch((error: unknown) => {
@@ -33,7 +40,8 @@ export function boardServices(services: readonly BuiltInService[], needsUsualPor
       followFaults: ({ isFailingOver }) => boards.setFailover(isFailingOver),
       async stop() {
         const ofBoards = await boards.findDoubt().finally(close);
-        return usualPorts.find(({ doubt }) => doubt !== null)?.doubt ?? ofBoards;
+        const ofPorts = usualPorts.flatMap(({ doubt }) => (doubt === null ? [] : voiding(doubt)));
+        return [...ofPorts, ...(ofBoards === null ? [] : [ofBoards]), ...lacks.doubts];
       },
     };
   };

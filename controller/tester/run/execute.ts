@@ -112,6 +112,7 @@ export async function executeRun(
       data,
     );
     const { executor, world } = driver.run;
+    if (network !== undefined) network.nowUs = () => world.nowUs;
     executor.observe(() => network?.follow(executor, () => world.nowUs));
     return recordRun(driver);
   };

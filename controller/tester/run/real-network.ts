@@ -4,7 +4,7 @@ import type { NamedServer } from "../../../device/program/protocol/guard.ts";
 import type { RunSettings } from "../plan/settings.ts";
 import type { NodeAddress } from "../programs/addresses.ts";
 import type { Bypass } from "../programs/bypass.ts";
-import { voiding } from "../programs/doubt.ts";
+import { type Doubt, voiding } from "../programs/doubt.ts";
 import type { OutsideWorld } from "../programs/failures.ts";
 import type { Guarding, NodeReach } from "../programs/guard/run-guard.ts";
 import { addressText } from "../programs/outside/server-address.ts";
@@ -33,6 +33,8 @@ const lookEveryMs = { guarded: 2_000, unguarded: 250 } as const;
 
 /** The real network of one run. In virtual time, it only watches for servers outside the test. */
 export class RealNetwork {
+  /** The run's time, once it has one. */
+  nowUs: () => number = () => 0;
   readonly #settings: RunSettings;
   readonly #setup: Partial<RealSetup>;
   readonly #forwarders: Forwarders;
@@ -42,7 +44,7 @@ export class RealNetwork {
   /** The processes of the nodes that are alive. */
   readonly #alive = new Map<string, () => readonly number[]>();
   #looks: NodeJS.Timeout | undefined;
-  #doubt: string | null = null;
+  #doubts: readonly Doubt[] = [];
   /** Set once a node was seen with a connection to a server that the command does not name. */
   #stray: string | undefined;
 
@@ -68,7 +70,13 @@ export class RealNetwork {
   async #open(): Promise<void> {
     await this.#peers.open(this.#forwarders);
     for (const start of this.#setup.services ?? [])
-      this.#services.push(await start(this.#settings, (...path) => this.#forwarders.toService(...path)));
+      this.#services.push(
+        await start(
+          this.#settings,
+          (...path) => this.#forwarders.toService(...path),
+          () => this.nowUs(),
+        ),
+      );
     const look = (): void => {
       this.#watch.look(Array.from(this.#alive, ([node, pids]) => [node, pids()]));
       this.#noteStray();
@@ -136,14 +144,13 @@ export class RealNetwork {
   async close(): Promise<void> {
     clearInterval(this.#looks);
     await Promise.all([this.#peers.close(), this.#forwarders.close()]);
-    const doubts = await Promise.all(this.#services.map((service) => service.stop?.()));
-    this.#doubt = doubts.find((doubt) => typeof doubt === "string") ?? null;
+    const doubts = await Promise.all(this.#services.map((service) => service.stop?.() ?? []));
+    this.#doubts = doubts.flat();
   }
 
   /** Adds to the result of a run what this network has seen. Call it after `close`. */
   complete(recorded: RecordedRun): RecordedRun {
     this.#noteStray();
-    const doubt = this.#stray ?? this.#doubt;
     const own: RecordedRun = {
       ...recorded,
       ...(this.#settings.isRealTime && this.#hasSockets && this.#reachOfFaults(recorded)),
@@ -151,7 +158,7 @@ export class RealNetwork {
     };
     return this.#services.reduce(
       (result, service) => service.amend?.(result) ?? result,
-      withDoubts(own, doubt === null ? null : voiding(doubt)),
+      withDoubts(own, this.#stray === undefined ? null : voiding(this.#stray), ...this.#doubts),
     );
   }
 

@@ -2,6 +2,7 @@
 
 import type { Upstream } from "../../bench/local/link.ts";
 import type { RunSettings } from "../plan/settings.ts";
+import type { Doubt } from "../programs/doubt.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
 import type { RecordedRun } from "./result.ts";
 
@@ -11,8 +12,8 @@ import type { RecordedRun } from "./result.ts";
  */
 export type Forward = (node: string, upstream: () => Upstream | null, failsOver?: boolean) => Promise<number>;
 
-/** Starts a service for one run, before its nodes. */
-export type StartRealService = (settings: RunSettings, forward: Forward) => Promise<RealService>;
+/** Starts a service for one run, before its nodes. `nowUs` is the run's time, or 0 where that is not known. */
+export type StartRealService = (settings: RunSettings, forward: Forward, nowUs: () => number) => Promise<RealService>;
 
 /** A `port` that must lead `to` that of a forwarder. */
 export type ServicePort = { readonly port: number; readonly to: number };
@@ -27,8 +28,8 @@ export type RealService = {
   readonly openPorts?: readonly number[];
   /** Called after each action of a fault. */
   followFaults?(links: BackingLinks): void;
-  /** Called when the nodes are killed and the forwarders closed. Returns why the run can have no verdict, or `null`. */
-  stop?(): Promise<string | null>;
+  /** Called when the nodes are killed and the forwarders closed. Returns its trouble. */
+  stop?(): Promise<readonly Doubt[]>;
   /** Adds to the result of the run, after `stop`. */
   amend?(result: RecordedRun): RecordedRun;
 };

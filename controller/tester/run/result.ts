@@ -118,9 +118,17 @@ export type RecordedRun = {
   readonly stage?: StageRecord;
 };
 
-/** The run with further doubts. One that voids the run has come before any failure of the program, which then shows nothing. */
+/**
+ * The run with further doubts. One that voids the run has come before any failure of the program, which then shows nothing.
+ * So does a failure after any doubt with a known beginning: without it, the answers before that time are still judged.
+ */
 export function withDoubts(run: RecordedRun, ...given: readonly (Doubt | null | undefined)[]): RecordedRun {
-  const added = given.filter((doubt) => doubt != null);
+  const { failure } = run;
+  const explained = (doubt: Doubt): Doubt =>
+    failure === null || doubt.fromUs === undefined || doubt.voidsRun
+      ? doubt
+      : { ...doubt, reason: `${failure.summary ?? failure.message} ${doubt.reason}`, voidsRun: true };
+  const added = given.filter((doubt) => doubt != null).map(explained);
   if (added.length === 0) return run;
   const doubted = { ...run, doubts: [...(run.doubts ?? []), ...added] };
   return isVoid(doubted) ? { ...doubted, failure: null } : doubted;

@@ -4,7 +4,6 @@ import type { EventQueue } from "../../../sim/kernel/queue.ts";
 import type { NodeFault } from "../plan/faults/kinds.ts";
 import { type Doubt, voiding } from "../programs/doubt.ts";
 import { serviceHostsOf } from "../programs/service-hosts.ts";
-import { lackSentence } from "../world/backing/lacks.ts";
 import type { BackingLinks } from "../world/backing/links.ts";
 import { type PortParts, ServicePorts } from "../world/backing/service-ports.ts";
 import type { BackingServices } from "../world/backing/services.ts";
@@ -59,11 +58,10 @@ export class RunServices {
     return hasMissed ? { ...fault, missedTraffic: true } : fault;
   }
 
-  /** `null` if the services have behaved as their originals do. */
-  get doubt(): Doubt | null {
+  /** Empty if the services have behaved as their originals do. */
+  get doubts(): readonly Doubt[] {
     const { lacks, failure } = this.#services;
-    if (failure !== null)
-      return voiding(`${failure} That is a bug in Adrift's services, and says nothing about your program.`);
-    return lacks.length === 0 ? null : voiding(lackSentence(lacks));
+    if (failure === null) return lacks.doubts;
+    return [voiding(`${failure} That is a bug in Adrift's services, and says nothing about your program.`)];
   }
 }

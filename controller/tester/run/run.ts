@@ -34,7 +34,7 @@ import { Liars } from "../world/liars.ts";
 import { byMoment } from "../world/moment-random.ts";
 import { scheduledNoise, Traffic } from "../world/traffic.ts";
 import type { DirectedSettings, Director } from "./director.ts";
-import type { RecordedRun } from "./result.ts";
+import { type RecordedRun, withDoubts } from "./result.ts";
 import { RunServices } from "./run-services.ts";
 import { hasServers, RunSockets } from "./run-sockets.ts";
 
@@ -71,8 +71,8 @@ export class Run {
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;
-  /** The trouble that has ended the run; `null` without any. */
-  #doubt: Doubt | null = null;
+  /** Set at a response that the clients cannot read, which ends the run. */
+  #clientLimit: Doubt | null = null;
   /** For each node, the client that sends the workload's setup or readiness request after each start. */
   readonly #preparerOf = new Map<string, string>();
   /** By node: identifies the wait for its readiness. Replaced when it listens, and removed when it starts. */
@@ -223,24 +223,23 @@ export class Run {
   /** Throws the first error of a program. */
   examine(): void {
     const { world, nodes } = this;
-    this.endAt(this.#services?.doubt ?? null);
+    if (this.#services?.doubts.some(({ voidsRun }) => voidsRun)) this.#endVoid();
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
       if (event?.kind === "fails" && !this.#sockets.tolerates(event.error)) throw failureOf(event.node, event.error);
-      if (event !== undefined && this.#settings.workload.http !== undefined) this.endAt(clientLimitIn(event));
+      if (event !== undefined && this.#settings.workload.http !== undefined) this.#clientLimit = clientLimitIn(event);
+      if (this.#clientLimit !== null) this.#endVoid();
       if (event?.kind === "message" && event.lost === "unknown receiver") {
         throw unknownReceiver(event.by, event.message, nodes);
       }
     }
   }
 
-  /** Ends the run if there is a doubt, which must void it. Its result then has that instead of a failure. @throws {NodeFailure} */
-  endAt(doubt: Doubt | null): void {
-    if (doubt === null) return;
-    this.#doubt = doubt;
+  /** Ends a run that a doubt voids. Its result then has that instead of this failure. */
+  #endVoid(): never {
     // The open calls may have had an effect on the earlier answers, which still count.
     this.giveUp();
-    throw new NodeFailure(doubt.reason);
+    throw new NodeFailure("The run is void.");
   }
 
   /** Ends the run early. The open requests are recorded, since they may have had an effect. */
@@ -253,8 +252,7 @@ export class Run {
   result(failure: NodeFailure | null): RecordedRun {
     const { nodes, beganAtUs, load, faults, world, disks } = this;
     const { idle, drawn } = this.#faults.plan;
-    const doubt = this.#doubt ?? this.#services?.doubt ?? null;
-    return {
+    const recorded: RecordedRun = {
       nodes,
       beganAtUs,
       calls: failure === null ? load.calls : [...load.calls, ...this.#openCalls()],
@@ -271,7 +269,6 @@ export class Run {
       ...(disks.faults.length > 0 && { hasFileStops: true }),
       recovery: load.recovery,
       failure: failure?.toProgramFailure() ?? null,
-      ...(doubt !== null && { failure: null, doubts: [doubt] }),
       interrupted: false,
       lagUs: 0,
       ...((failure instanceof Runaway || world.queue.happened > cheapEventsMax) && { isCostly: true }),
@@ -283,6 +280,7 @@ export class Run {
       ...(!this.#settings.isRealTime && { isVirtualTime: true }),
       ...(this.#director !== null && { stage: this.#director.record }),
     };
+    return withDoubts(recorded, this.#clientLimit, ...(this.#services?.doubts ?? []));
   }
 
   /** Those of the history. One of them may have ended the run. */

@@ -1,6 +1,6 @@
 /** Finds the requests that Kafka would serve, but the event log does not. A test of a client cannot judge what follows them. */
 
-import type { DecodedRequest, ResponseBody } from "./codec/index.ts";
+import { type DecodedRequest, offeredVersions, type ResponseBody } from "./codec/index.ts";
 
 /** By their keys, the features of the requests that a client sends only if its program asks for them. */
 const featuresByKey: ReadonlyMap<number, string> = new Map(
@@ -13,12 +13,15 @@ const featuresByKey: ReadonlyMap<number, string> = new Map(
   }).flatMap(([feature, keys]) => keys.map((key) => [key, feature] as const)),
 );
 
-/** A client fails by itself, without a trace on the board, unless ApiVersions offers these. */
-export const lackedVersions: ResponseBody<"apiVersions">["apis"] = [...featuresByKey.keys()].map((key) => ({
-  key,
-  first: 0,
-  last: 0,
-}));
+/** Clients send these unasked if they are offered, and work without: DescribeCluster, telemetry and DescribeTopicPartitions. */
+const optionalKeys = [60, 71, 72, 75];
+/** Leaves room for the requests that Kafka will gain. */
+const keyCount = 128;
+
+/** A client fails by itself, without a trace on the board, unless ApiVersions offers its request. */
+export const lackedVersions: ResponseBody<"apiVersions">["apis"] = Array.from({ length: keyCount }, (_, key) => key)
+  .filter((key) => !optionalKeys.includes(key) && !offeredVersions.some((offered) => offered.key === key))
+  .map((key) => ({ key, first: 0, last: 0 }));
 
 /** The lack as part of a sentence; `null` if there is none, or the frame is malformed. */
 export function lackOf(decoded: DecodedRequest): string | null {

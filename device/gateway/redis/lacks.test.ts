@@ -24,9 +24,23 @@ test.each([
   expect(lacksOf(line)).toEqual([lack]);
 });
 
-test.each(["SET a ifdeq", "SET a 1 IFEQ ifdeq", "NOSUCH", "*1\r\n$-1", "*1\r\n$undefined", "*x"])(
+test.each(["SET a ifdeq", "SET a 1 IFEQ ifdeq", "*1\r\n$-1", "*1\r\n$undefined", "*x"])(
   "%j is not reported, since Redis would answer the same",
   (line) => {
     expect(lacksOf(line)).toEqual([]);
   },
 );
+
+test.each([
+  ["NEWER a", ["the Redis command NEWER"]],
+  ["MULTI\r\nNEWER a", ["the Redis command NEWER"]],
+  ["CLIENT NEWER", ["the Redis command CLIENT NEWER"]],
+  ["GET a NEWER", ["an option of the Redis command GET"]],
+  ["GET", []],
+  ["CLIENT MAINT_NOTIFICATIONS ON", []],
+  ["CLIENT SETINFO LIB-NEWER 1", []],
+])("given %j, then a newer Redis may have %j", (line, guesses) => {
+  const board = new TestBoard();
+  board.connect().ask(line);
+  expect([board.lacks, board.guesses]).toEqual([[], guesses]);
+});

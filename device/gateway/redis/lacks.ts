@@ -1,10 +1,10 @@
 /** Finds the requests that Redis would serve, but the cache does not. A test of a client cannot judge what follows them. */
 
+import type { OnLack } from "../gateway.ts";
 import { optionAt } from "./commands/arguments.ts";
 import { lackedFeatures } from "./commands/unknown.ts";
-import type { Request } from "./resp/index.ts";
+import { isError, type Reply, type Request } from "./resp/index.ts";
 
-/** Left out are those that clients only try, and work without, such as `CLIENT MAINT_NOTIFICATIONS`. */
 const subcommands: ReadonlyMap<string, readonly string[]> = new Map(
   Object.entries({
     client: "caching getredir no-evict no-touch pause reply tracking trackinginfo unblock unpause",
@@ -15,6 +15,13 @@ const subcommands: ReadonlyMap<string, readonly string[]> = new Map(
     script: "debug",
   }).map(([name, words]) => [name, words.split(" ")]),
 );
+
+/** Clients try these when they connect, and work without them. Reporting one would excuse every later failure. */
+const probes = /^(?:client (?:capa|maint_notifications|setinfo)|hello .*)$/;
+
+/** The errors for a name or an option that the cache does not know. */
+const unknownWord =
+  /^ERR (?:unknown (?:Redis )?(?<kind>command|subcommand)|syntax error$|(?:unsupported|unrecognized) option|SCRIPT FLUSH only)/i;
 
 /** The modules that are part of Redis 8. */
 const ofModule = /^(?:bf|cf|cms|ft|json|tdigest|topk|ts)\.[a-z_]{1,20}$/;
@@ -52,6 +59,36 @@ export function lackOf(request: Request): string | null {
     default:
       return null;
   }
+}
+
+/** Reports a request that the cache has not understood. A newer Redis may, which no list of names can rule out. */
+export function reportUnknown(request: Request, reply: Reply, onLack: OnLack): void {
+  const found = isError(reply) ? unknownWord.exec(reply.text) : null;
+  if (found === null) return;
+  const kind = found.groups?.["kind"];
+  if (kind === undefined) reportOption(request, onLack);
+  else if (!isProbe(request)) onLack(`the Redis command ${namesOf(request, kind === "command" ? 1 : 2)}`, true);
+}
+
+/** The same for a request with more arguments than its command has here. No Redis accepts one with too few. */
+export function reportExcess(request: Request, arity: number, onLack: OnLack | undefined): void {
+  if (onLack !== undefined && arity > 0 && request.length > arity) reportOption(request, onLack);
+}
+
+function reportOption(request: Request, onLack: OnLack): void {
+  if (!isProbe(request)) onLack(`an option of the Redis command ${namesOf(request, 1)}`, true);
+}
+
+function isProbe(request: Request): boolean {
+  return probes.test(namesOf(request, 2).toLowerCase());
+}
+
+function namesOf(request: Request, count: number): string {
+  const words = request.slice(0, count).map((word) => word.slice(0, nameLengthMax));
+  return words
+    .join(" ")
+    .toUpperCase()
+    .replaceAll(/[^ -~]/g, "?");
 }
 
 /** The first option that begins with `IF`. The options of `SET` may come in any order. */

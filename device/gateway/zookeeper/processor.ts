@@ -148,7 +148,9 @@ export class RequestProcessor {
         // Every connection already has its address as an identity.
         const error = body.scheme === "ip" ? 0 : treeError.authenticationFailed;
         writeResponse(output, { xid, zxid, error });
-        if (error !== 0) this.#connections.closeAfter(connection, "authentication");
+        if (error === 0) return;
+        this.#settings.onLack?.("a ZooKeeper authentication scheme other than ip", true);
+        this.#connections.closeAfter(connection, "authentication");
         return;
       }
       case "sasl":

@@ -1,11 +1,41 @@
-/** The reason for `unknown` if a program needs more than the boards of `--with` provide. */
+/** The doubts about a program that needs more than the boards of `--with` provide. */
 
 import { listed } from "../../../base/words.ts";
+import { type Doubt, voiding } from "../../programs/doubt.ts";
 
-/** @param lacks As from `GatewayHost.onLack`. */
-export function lackSentence(lacks: readonly string[]): string {
-  return (
-    `The program uses ${listed(lacks)}, which the services of --with lack. Test it with a server of your own and --outside ` +
-    "(docs/reference/backing-services.md)."
-  );
+/** A program may send any number of different words. */
+const namedMax = 5;
+const advice = "with a server of your own and --outside (docs/reference/backing-services.md).";
+
+type Group = { readonly names: Set<string>; readonly fromUs: number | undefined };
+
+/** What the boards of one run have reported. See `OnLack`. */
+export class Lacks {
+  #certain: Group | null = null;
+  #guessed: Group | null = null;
+
+  /** @param atUs No later than the request, in the run's time. */
+  add(lack: string, isGuess: boolean, atUs: number | undefined): void {
+    const { names } = isGuess
+      ? (this.#guessed ??= { names: new Set(), fromUs: atUs })
+      : (this.#certain ??= { names: new Set(), fromUs: atUs });
+    if (names.size < namedMax) names.add(lack);
+  }
+
+  /** A guess voids no run, since a client may only have tried that request, and works without it. */
+  get doubts(): readonly Doubt[] {
+    const [certain, guessed] = [this.#certain, this.#guessed];
+    const doubts: Doubt[] = [];
+    if (certain !== null) {
+      const reason = `The program uses ${listed([...certain.names])}, which the services of --with lack. Test it ${advice}`;
+      doubts.push(voiding(reason, certain.fromUs));
+    }
+    if (guessed !== null) {
+      const reason =
+        `The program has sent ${listed([...guessed.names])}, which the services of --with do not know. ` +
+        `Unless that is a mistake, test it ${advice}`;
+      doubts.push({ reason, causes: "wrong answers", fromUs: guessed.fromUs });
+    }
+    return doubts;
+  }
 }

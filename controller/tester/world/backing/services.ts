@@ -3,6 +3,7 @@
 import type { Place } from "../../../../device/program/protocol/sockets.ts";
 import type { EventQueue } from "../../../../sim/kernel/queue.ts";
 import type { ServiceHost } from "../../programs/service-hosts.ts";
+import type { Lacks } from "./lacks.ts";
 
 /** Starts empty services for one run. They accept connections at once, and act only in events of this queue. */
 export type StartServices = (queue: EventQueue, seed: number) => BackingServices;
@@ -14,7 +15,7 @@ export type BackingServices = {
   /** Crashes the board that leads, or starts it again. */
   setFailover(isOn: boolean): void;
   /** What clients have asked for that the original has and these boards lack, such as `the Redis command XADD`. */
-  readonly lacks: readonly string[];
+  readonly lacks: Lacks;
   /** A sentence, if the boards have broken one of their own guarantees. */
   readonly failure: string | null;
 };

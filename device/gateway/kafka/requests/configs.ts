@@ -103,6 +103,7 @@ export function parseConfigs(
       }
     } else if (!ignored.has(name)) {
       const known = [...keysByName.keys()].join(", ");
+      host.onLack?.(`the Kafka topic setting ${JSON.stringify(name.slice(0, 80))}`, true);
       return invalid(`The setting ${JSON.stringify(name.slice(0, 80))} is not supported. Use: ${known}.`);
     } else if (text !== null && text !== "producer") {
       host.warn("ignored a topic's setting that has no effect here", { setting: name });

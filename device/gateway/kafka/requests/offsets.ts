@@ -95,6 +95,7 @@ function list(context: Context, name: string, item: Item<"listOffsets">, done: (
       done({ ...nothing, offset, leaderEpoch: range.leaderEpoch });
     }
   } else if (timestamp < 0 && timestamp !== newest) {
+    context.host.onLack?.(`Kafka offsets for the timestamp ${timestamp}`, true);
     done({ ...nothing, error: errors.unsupportedVersion });
   } else {
     const answer = (result: Outcome<Found>): void => {

@@ -18,6 +18,7 @@ export class TestBoard implements Backend {
   readonly calls: string[] = [];
   readonly warnings: string[] = [];
   readonly lacks: string[] = [];
+  readonly guesses: string[] = [];
   /** Each settles one held reply. */
   readonly held: (() => void)[] = [];
   /** Which commands get a `Pending`, and whether it blocks. */
@@ -39,7 +40,7 @@ export class TestBoard implements Backend {
       isCongested: (id, furtherBytes) => (this.#clients[id]?.unreadBytes ?? 0) + furtherBytes > 65_536,
       hasTime: () => this.hasTime(),
       warn: (message) => this.warnings.push(message),
-      onLack: (lack) => this.lacks.push(lack),
+      onLack: (lack, isGuess) => (isGuess ? this.guesses : this.lacks).push(lack),
     });
   }
 

@@ -2,7 +2,7 @@
 
 import { notFromScript, Pending } from "../backend.ts";
 import { hasArity, unknownCommand, wrongArity } from "../commands/index.ts";
-import { lackOf } from "../lacks.ts";
+import { lackOf, reportExcess, reportUnknown } from "../lacks.ts";
 import { type ErrorReply, error, type Reply, type Request } from "../resp/index.ts";
 import type { Connection } from "./connection.ts";
 import { limits, sizeOf } from "./limits.ts";
@@ -42,10 +42,13 @@ function replyTo(connection: Connection, request: Request, server: Server): Repl
   const name = nameOf(first, request);
   const command = descriptions.has(first) ? serverCommands.get(name) : undefined;
   const refusal = refusalOf(connection, request, name, command);
-  if (refusal !== null) return reject(connection, name, refusal);
+  if (refusal !== null) {
+    reportExcess(request, (command ?? descriptions.get(name))?.arity ?? 0, server.onLack);
+    return reject(connection, name, reported(request, refusal, server));
+  }
   if (command === undefined)
     return transaction === null ? caller.execute(request) : queue(transaction, request, request);
-  if (transaction === null) return command.run(connection, request, server);
+  if (transaction === null) return reported(request, command.run(connection, request, server), server);
   switch (command.inTransaction) {
     case "runs":
       return command.run(connection, request, server);
@@ -54,13 +57,22 @@ function replyTo(connection: Connection, request: Request, server: Server): Repl
       return reject(connection, name, error("ERR Command not allowed inside a transaction"));
     case "queued":
     case undefined:
-      return queue(transaction, request, () => command.run(connection, request, server));
+      return queue(transaction, request, () => reported(request, command.run(connection, request, server), server));
   }
 }
 
 function reportLack(request: Request, { onLack }: Server): void {
   const lack = onLack && lackOf(request);
   if (lack) onLack(lack);
+}
+
+function reported<Result extends Reply | Pending | undefined>(
+  request: Request,
+  reply: Result,
+  { onLack }: Server,
+): Result {
+  if (onLack !== undefined && reply !== undefined && !(reply instanceof Pending)) reportUnknown(request, reply, onLack);
+  return reply;
 }
 
 /** The checks before a command is executed or queued, in Redis's order. */

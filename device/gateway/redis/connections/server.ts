@@ -1,6 +1,7 @@
 /** What the commands of a connection share. */
 
 import type { ClosingCause } from "../../closing.ts";
+import type { OnLack } from "../../gateway.ts";
 import type { Backend, Pending } from "../backend.ts";
 import type { Reply, Request } from "../resp/index.ts";
 import type { CacheSettings } from "../settings.ts";
@@ -25,7 +26,7 @@ export type Server = {
   /** The time of the current input, on the board's monotonic clock. */
   nowUs: number;
   /** See `GatewayHost.onLack`. */
-  readonly onLack: ((lack: string) => void) | undefined;
+  readonly onLack: OnLack | undefined;
   /** Gives a connection a turn: it may have output or work. */
   touch(connection: Connection): void;
   /** Closes a connection without its unsent output. */

@@ -6,6 +6,7 @@ import { leaderCommands, type Message, notFromScript, type Pending, type Transac
 import { optionAt } from "../commands/arguments.ts";
 import { commands, hasArity, isSteps, outOfMemory, type Steps } from "../commands/index.ts";
 import { stringAt } from "../commands/values.ts";
+import { reportExcess, reportUnknown } from "../lacks.ts";
 import {
   type ErrorReply,
   error,
@@ -153,9 +154,20 @@ export class LeaderExecutor implements Executor {
     copy.isReading = command.access === "reads";
     if (!originRequests.isIdle)
       originRequests.outdate(layer.index, request[1] ?? "", outdatesAtMsOf(command, request, layer));
-    return id === null
-      ? command.run(layer, request)
-      : once(copy, memory, id, command, () => command.run(layer, request));
+    const result =
+      id === null ? command.run(layer, request) : once(copy, memory, id, command, () => command.run(layer, request));
+    if (this.#parts.context.host.onLack === undefined) return result;
+    return isSteps(result) ? this.#reportedSteps(request, result) : this.#reported(request, result);
+  }
+
+  #reported(request: Request, reply: Reply): Reply {
+    const { onLack } = this.#parts.context.host;
+    if (onLack !== undefined) reportUnknown(request, reply, onLack);
+    return reply;
+  }
+
+  *#reportedSteps(request: Request, steps: Steps): Steps {
+    return this.#reported(request, yield* steps);
   }
 
   *#complete(caller: CacheCaller, request: Request, steps: Steps): Job {
@@ -203,9 +215,11 @@ export class LeaderExecutor implements Executor {
   }
 
   #runScript(caller: CacheCaller, request: Request): Steps {
-    return this.#parts.scripts.execute(caller, request, (inner, version, mayWrite) =>
+    const steps = this.#parts.scripts.execute(caller, request, (inner, version, mayWrite) =>
       this.#runForScript(caller, inner, version, mayWrite),
     );
+    // A script may return any error, and its own commands are reported one by one.
+    return optionAt(request, 0) === "script" ? this.#reportedSteps(request, steps) : steps;
   }
 
   *#runForScript(caller: CacheCaller, request: Request, version: RespVersion, mayWrite: boolean): Steps {
@@ -214,8 +228,10 @@ export class LeaderExecutor implements Executor {
       const isOwn = leaderCommands.some(({ name }) => name === optionAt(request, 0));
       return isOwn
         ? notFromScript
-        : (caller.runForScript(request) ?? error("ERR Unknown Redis command called from script"));
+        : (caller.runForScript(request) ??
+            this.#reported(request, error("ERR Unknown Redis command called from script")));
     }
+    reportExcess(request, command.arity, this.#parts.context.host.onLack);
     if (!hasArity(command, request)) return error("ERR Wrong number of args calling Redis command from script");
     if (!mayWrite && command.access !== "reads")
       return error("ERR Write commands are not allowed from read-only scripts.");

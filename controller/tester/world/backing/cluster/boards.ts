@@ -1,5 +1,6 @@
 /** Builds the world of the boards, and runs it until all services are ready. */
 
+import type { OnLack } from "../../../../../device/gateway/gateway.ts";
 import { defaultReplicaOptions, raftTimersOf } from "../../../../../device/replica/options.ts";
 import { parseBench } from "../../../../../hardware/bench.ts";
 import { controllerNode } from "../../../../../hardware/model.ts";
@@ -42,7 +43,7 @@ export class Boards {
   readonly beginUs: number = 1_000_000;
   readonly #connectors = new Map<BuiltInService, ServiceWorld["connect"]>();
 
-  constructor(offers: readonly Offer[], seed: number, onLack: (lack: string) => void) {
+  constructor(offers: readonly Offer[], seed: number, onLack: OnLack) {
     const services = offers.map((offer) => ({
       name: offer.service,
       tcp,
@@ -81,7 +82,7 @@ export class Boards {
   }
 }
 
-function partsOf({ service, machines, createGateway }: Offer, onLack: (lack: string) => void): readonly ServicePart[] {
+function partsOf({ service, machines, createGateway }: Offer, onLack: OnLack): readonly ServicePart[] {
   const hosts = serviceHostsOf([service]);
   const addresses = bench.boards.flatMap(({ name: board }, index) =>
     hosts

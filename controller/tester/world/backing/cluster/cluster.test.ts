@@ -69,9 +69,26 @@ test("the random numbers of scripts depend on the seed, and not on earlier runs"
   expect(new Set([first, other].flat()).size).toBe(4);
 });
 
-test("a command that only the real Redis has is a lack, but a client's probe or a typo is not", () => {
+test("a command that only the real Redis has voids the run, but a client's probe is no doubt", () => {
   const { services, ask } = startRedis();
-  for (const command of ["CLIENT MAINT_NOTIFICATIONS ON", "GETT a", "XADD orders * a 1"])
-    expect(ask(command)).toMatch(/^-ERR/);
-  expect(services.lacks).toEqual([expect.stringContaining("XADD")]);
+  expect(ask("CLIENT MAINT_NOTIFICATIONS ON")).toMatch(/^-ERR/);
+  expect(services.lacks.doubts).toEqual([]);
+  expect(ask("XADD orders * a 1")).toMatch(/^-ERR/);
+  expect(services.lacks.doubts[0]).toMatchObject({ reason: expect.stringContaining("XADD"), voidsRun: true });
+});
+
+test.each([
+  ["NEWER a", "command NEWER"],
+  ["SET a 1 NEWER", "option of the Redis command SET"],
+  ["MULTI\r\nEXPIRE a 1 NEWER\r\nEXEC", "option of the Redis command EXPIRE"],
+  ["SCRIPT NEWER", "command SCRIPT NEWER"],
+  [`EVAL "return redis.pcall('NEWER')" 0`, "command NEWER"],
+  [`EVAL "return redis.pcall('SET', 'a', 1, 'NEWER')" 0`, "option of the Redis command SET"],
+])("%j may be right for a newer Redis, which excuses what follows it", (command, name) => {
+  const { services, ask } = startRedis();
+  ask("SET a 1");
+  ask(command);
+  const [doubt, ...others] = services.lacks.doubts;
+  expect([doubt.reason, doubt.voidsRun, others]).toEqual([expect.stringContaining(name), undefined, []]);
+  expect(doubt.fromUs).toBeGreaterThan(0);
 });

@@ -3,6 +3,7 @@
 import type { SimBoard } from "../../../../../sim/cluster/sim-board.ts";
 import { type EventQueue, noTicket } from "../../../../../sim/kernel/queue.ts";
 import type { ServiceHost } from "../../../programs/service-hosts.ts";
+import { Lacks } from "../lacks.ts";
 import type { BackingServices, ServiceClient, ServiceConnection } from "../services.ts";
 import { Boards } from "./boards.ts";
 import type { Offer } from "./offer.ts";
@@ -14,7 +15,7 @@ const lagUs = 500_000;
 
 /** The boards have a queue of their own, so that their many events neither count as the run's nor wake its driver. */
 export class Cluster implements BackingServices {
-  readonly lacks: string[] = [];
+  readonly lacks = new Lacks();
   readonly #offers: readonly Offer[];
   readonly #boards: Boards;
   readonly #queue: EventQueue;
@@ -31,9 +32,7 @@ export class Cluster implements BackingServices {
   constructor(offers: readonly Offer[], queue: EventQueue, seed: number) {
     this.#offers = offers;
     this.#queue = queue;
-    this.#boards = new Boards(offers, seed, (lack) => {
-      if (!this.lacks.includes(lack)) this.lacks.push(lack);
-    });
+    this.#boards = new Boards(offers, seed, (lack, isGuess = false) => this.lacks.add(lack, isGuess, queue.nowUs));
     this.#scheduleWake();
   }
 

@@ -7,13 +7,19 @@ import { ServiceBoards } from "./service-boards.ts";
 const describeAcls = Buffer.from("0000000a 001d 0000 00000001 0000".replaceAll(" ", ""), "hex");
 
 test("given a Kafka request that the boards lack, then their processes report it", async () => {
+  const lacks: string[] = [];
   const { boards, close } = await startCleanly(async (atEnd) => ({
-    boards: await ServiceBoards.start(["kafka"], () => [], atEnd),
+    boards: await ServiceBoards.start(
+      ["kafka"],
+      () => [],
+      atEnd,
+      (lack) => lacks.push(lack),
+    ),
   }));
   onTestFinished(close);
   expect(await boards.findDoubt()).toBeNull();
   const socket = connect(boards.portOf("kafka", boards.anyBoard), "127.0.0.1").on("error", () => undefined);
   onTestFinished(() => void socket.destroy());
   socket.write(describeAcls);
-  await expect.poll(() => boards.findDoubt(), { timeout: 60_000 }).toContain("Kafka ACLs");
+  await expect.poll(() => lacks, { timeout: 60_000 }).toContain("Kafka ACLs");
 });

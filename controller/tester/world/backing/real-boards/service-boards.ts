@@ -2,6 +2,7 @@
 
 import { connect } from "node:net";
 import { messageOf } from "../../../../../device/errors.ts";
+import type { OnLack } from "../../../../../device/gateway/gateway.ts";
 import { controllerNode, parseBench } from "../../../../../hardware/bench.ts";
 import { BenchFailure, type Death } from "../../../../base/bench.ts";
 import { inTime } from "../../../../base/in-time.ts";
@@ -16,8 +17,8 @@ import type { AtEnd } from "../../../../bench/start-cleanly.ts";
 import { realTime, waitUntil } from "../../../../bench/time.ts";
 import type { BuiltInService } from "../../../../experiment/programs/backing.ts";
 import { type Ask, askBoards, QueryFailure } from "../../../../experiment/services/poller.ts";
+import { type Doubt, voiding } from "../../../programs/doubt.ts";
 import { serviceBoardCount, serviceFacts } from "../../../programs/service-hosts.ts";
-import { lackSentence } from "../lacks.ts";
 import { kafka } from "./kafka.ts";
 import { redis } from "./redis.ts";
 import type { Setup } from "./setup.ts";
@@ -44,7 +45,6 @@ type Parts = {
   readonly local: LocalBench;
   readonly cluster: ClusterObserver;
   readonly deaths: readonly Death[];
-  readonly lacks: ReadonlySet<string>;
 };
 
 /** The boards of one run. */
@@ -64,22 +64,22 @@ export class ServiceBoards {
     services: readonly BuiltInService[],
     listenersOf: NonNullable<LocalBenchSettings["listenersOf"]>,
     atEnd: AtEnd,
+    onLack: OnLack,
   ): Promise<ServiceBoards> {
     const protocols = Object.fromEntries(services.map((service) => [service, setups[service].settings]));
     const bench = withProtocols(parseBench(benchText, "services.yaml"), protocols);
     const deaths: Death[] = [];
-    const lacks = new Set<string>();
     const local = await startLocalBench({
       bench,
       folder: null,
       forwarders: false,
       listenersOf,
-      onLack: (lack) => lacks.add(lack),
+      onLack,
       onEvent: (event) => event.kind === "process" && noteDeath(deaths, event.name, event.change),
     });
     atEnd(local.close);
     const cluster = await connectCluster(bench, { brokers: local.brokers, keys: null, keepsRecords: false }, atEnd);
-    const boards = new ServiceBoards({ services, local, cluster, deaths, lacks });
+    const boards = new ServiceBoards({ services, local, cluster, deaths });
     atEnd(() => boards.#endFailovers());
     await boards.#awaitLeader();
     for (const service of services) await boards.#startService(service);
@@ -112,13 +112,11 @@ export class ServiceBoards {
     this.#victim = null;
   }
 
-  /** After a run: why it can have no verdict; `null` if the services have behaved as their originals do. */
-  async findDoubt(): Promise<string | null> {
+  /** After a run: `null` unless the boards have failed. */
+  async findDoubt(): Promise<Doubt | null> {
     const failure = await this.#findFailure();
-    if (failure !== null)
-      return `The services of --with have failed, which shows nothing about your program. ${failure}`;
-    const { lacks } = this.#parts;
-    return lacks.size === 0 ? null : lackSentence([...lacks]);
+    if (failure === null) return null;
+    return voiding(`The services of --with have failed, which shows nothing about your program. ${failure}`);
   }
 
   async #findFailure(): Promise<string | null> {
