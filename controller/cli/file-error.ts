@@ -1,5 +1,6 @@
 /** Explains errors of the file system that the user can resolve, for all commands. */
 
+import { tmpdir } from "node:os";
 import { errorCode } from "../../device/errors.ts";
 
 const permission = "no permission. Work in another folder, or change the permissions.";
@@ -21,11 +22,17 @@ export function explainFileError(error: unknown): string | null {
   if (!(error instanceof Error && "syscall" in error)) return null;
   const code = errorCode(error);
   const path = "dest" in error ? error.dest : "path" in error ? error.path : null;
+  if (code === "EMFILE" || code === "ENFILE") return "Too many files are open. Raise ulimit -n, or end other programs.";
   // A write to an open file has no path. Neither have errors of sockets and signals, which share some of the codes.
-  if (typeof path !== "string") return problems[code] === noSpace ? `A file cannot be written: ${noSpace}` : null;
+  if (typeof path !== "string") return problems[code] === noSpace ? `A file cannot be written: ${noSpace} ${temporaryAdvice()}` : null;
   if (error.syscall === "mkdtemp") {
     return `The temporary folder ${path} cannot be created (${code}). Set TMPDIR to a folder that you can write to.`;
   }
   const problem = error.syscall === "mkdir" && code === "EEXIST" ? fileInTheWay : problems[code];
+  if (problem === noSpace && path.startsWith(tmpdir())) return `${path}: ${problem} ${temporaryAdvice()}`;
   return problem === undefined ? null : `${path}: ${problem}`;
+}
+
+function temporaryAdvice(): string {
+  return `Temporary files are in ${tmpdir()}, unless TMPDIR names another folder.`;
 }

@@ -22,7 +22,7 @@ import { namedServersOf, readOutsideVariables } from "./programs/outside/variabl
 import type { ReportedRun } from "./report/figures.ts";
 import { noFaults } from "./run/calm-run.ts";
 import { withPorts } from "./run/discover-ports.ts";
-import { type CommandProgram, type ExecuteRun, executeRun, type NodeProgram, type RunTools } from "./run/execute.ts";
+import { type CommandProgram, type ExecuteRun, executeRun, type NodeProgram, type RunTools, watchResources } from "./run/execute.ts";
 import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";
@@ -113,11 +113,13 @@ async function runInVirtualTime(
   await reset(plan, tools);
   const guards = await RunGuard.open(guarding, tools.cleanup);
   const probe = isServer ? findWhetherServerKeepsTurns : findWhetherItKeepsTurns;
+  const resources = watchResources(command);
   const found = await probe(command, plan.settings, { ...tools, guards }).catch((error: unknown) => error);
+  const shortages = resources?.stop(found instanceof NodeFailure ? found.toProgramFailure() : null) ?? [];
   const { refused, stop } = guards.close();
   if (stop !== undefined) return withoutRecords(plan.demands, plan.firstSeed, { doubts: [stop] });
   if (found instanceof NodeFailure) {
-    const doubts = [refusalDoubt(refused, plan.settings.backing, false) ?? []].flat();
+    const doubts = [refusalDoubt(refused, plan.settings.backing, false) ?? [], shortages].flat();
     return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused, doubts });
   }
   if (typeof found !== "boolean") throw found;

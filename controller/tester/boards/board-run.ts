@@ -19,6 +19,7 @@ import { type Guarding, RunGuard, strongestGuarding } from "../programs/guard/ru
 import type { JournalWriter, RunTools } from "../run/execute.ts";
 import { watchMachine } from "../run/machine-watch.ts";
 import { type RecordedRun, withDoubts } from "../run/result.ts";
+import { ResourceWatch } from "../world/resources.ts";
 import { BoardBacking } from "./board-backing.ts";
 import { BoardClients } from "./board-clients.ts";
 import { BoardFaults } from "./board-faults.ts";
@@ -66,16 +67,19 @@ export async function runOnBoards(settings: RunSettings, boards: Boards, tools: 
   const ports = anyNetwork?.kind === "loopback" ? anyNetwork.nodes.map(({ port }) => port) : [];
   const guardOf = (node: string) => guards.kernelGuardFor(backing?.reachOf(node) ?? { ports, redirects: {} });
   const zeroUs = realTime.nowUs();
+  // A rack's nodes have their files on its boards.
+  const resources = kind === "rack" ? null : new ResourceWatch();
   const execute = async () => new BoardRun(settings, boards, tools, { networkOf, guardOf, backing }).run();
   const recorded = await execute()
     .finally(() => backing?.close())
     .catch((error: unknown) => {
+      resources?.stop(null);
       guards.close();
       throw error;
     });
   const { refused, stop } = guards.close();
   const result = { ...(backing?.complete(recorded) ?? recorded), refused, ...stop };
-  if (kind !== "rack") return result;
+  if (resources !== null) return withDoubts(result, ...resources.stop(null));
   const underVoltages = await underVoltagesSince(zeroUs, boards.bench);
   return { ...result, remarks: [...(result.remarks ?? []), ...underVoltages] };
 }

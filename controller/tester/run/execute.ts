@@ -27,6 +27,7 @@ import type { StartServices } from "../world/backing/services.ts";
 import { DataDirectories } from "../world/disk/data-directories.ts";
 import { TimestampLedgers } from "../world/disk/timestamp-ledgers.ts";
 import { UnprovenFlood } from "../world/flood.ts";
+import { ResourceWatch } from "../world/resources.ts";
 import { type KnownPorts, mayIgnorePort } from "../world/sockets/node-ports.ts";
 import type { DirectedSettings } from "./director.ts";
 import { Abandoned, RunDriver, type RunWatcher } from "./driver.ts";
@@ -91,9 +92,10 @@ export async function executeRun(
     lacksWallClock: !program.command.hasWallClock,
   };
   const record = (guard: Guard | null, sockets: Sockets | null = null) => {
-    const { network, guards } = sockets ?? {};
+    const { network, guards, resources } = sockets ?? {};
     const onErrorLine = (node: string, line: string): void => {
       log.add(node, driver.run.world.nowUs, line);
+      resources?.noteLine(line);
       tools.onErrorLine?.(node, line);
     };
     if (program.kind === "module" && program.output !== undefined)
@@ -107,23 +109,26 @@ export async function executeRun(
         onForeignPort: (place) => guards?.noteRefusal(place),
       },
       startHostOf(program, settings, { data, ledgers, ...sockets }, { ...tools, onErrorLine }),
-      { ...tools.watcher, isInterrupted: () => network?.hasStray === true || tools.watcher.isInterrupted() },
+      { ...tools.watcher, isInterrupted: () => network?.hasStray === true || resources?.isExhausted === true || tools.watcher.isInterrupted() },
       guard,
       data,
     );
     const { executor, world } = driver.run;
-    if (network !== undefined) network.nowUs = () => world.nowUs;
+    for (const part of [network, resources]) if (part !== undefined) part.nowUs = () => world.nowUs;
     executor.observe(() => network?.follow(executor, () => world.nowUs));
     return recordRun(driver);
   };
   if (program.kind === "module") return { ...(await withGuard(record)), logLines: log.lines };
   const network = await RealNetwork.open(settings, program);
   const guards = await RunGuard.open(program.guarding ?? { kind: "lacking" }, tools.cleanup, program.servers);
-  const result = await record(null, { network, guards })
+  const resources = watchResources(program.command);
+  const result = await record(null, { network, guards, resources })
+    .then((recorded) => withDoubts(recorded, ...(resources?.stop(recorded.failure) ?? [])))
     .finally(() => network.close())
     .finally(() => ledgers.remove())
     .then((recorded) => network.complete(recorded))
     .catch((error: unknown) => {
+      resources?.stop(null);
       data.finish("unknown");
       guards.close();
       throw error;
@@ -136,7 +141,8 @@ export async function executeRun(
     throw new OutsideWorld(`the program starts a server of its own, at ${served[0]}`, true);
   const mayNeedPorts = hasServers(settings) && result.beganAtUs === null && program.ports === undefined;
   if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
-  const recorded = { ...result, refused, writtenFiles: written, outsideChanges, logLines: log.lines };
+  const interrupted = result.interrupted && (resources?.isExhausted !== true || tools.watcher.isInterrupted());
+  const recorded = { ...result, interrupted, refused, writtenFiles: written, outsideChanges, logLines: log.lines };
   const hasOwnData = settings.backing === undefined && result.events.filter(({ kind }) => kind === "starts").length > 1;
   return withDoubts(
     { ...recorded, bypasses: [...ofRun, ...bypasses] },
@@ -144,6 +150,11 @@ export async function executeRun(
     ...doubts,
     refusalDoubt(refused, settings.backing, hasOwnData),
   );
+}
+
+/** The grader has limits of its own for a confined program, and explains their failures itself. */
+export function watchResources({ isConfined }: ProgramCommand): ResourceWatch | undefined {
+  return isConfined === true ? undefined : new ResourceWatch();
 }
 
 /** Imports lazily, since few tests need the simulator's boards. */
@@ -175,8 +186,8 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
   return { ...run.result(failure), ...observed, ...ofGo, ...(library && { library }) };
 }
 
-/** What watches and guards the real sockets of processes. */
-type Sockets = { readonly network: RealNetwork; readonly guards: RunGuard };
+/** What watches and guards the real sockets and files of processes. */
+type Sockets = { readonly network: RealNetwork; readonly guards: RunGuard; readonly resources: ResourceWatch | undefined };
 
 /** What the processes of one run share. */
 type HostParts = Partial<Sockets> & { readonly data: DataDirectories; readonly ledgers: TimestampLedgers };

@@ -42,7 +42,7 @@ export function sendRequest(
       resolve(answer);
       outgoing.destroy();
     };
-    const fail = (error: Error): void => end(isConnected ? answerAfter(error) : refusedAnswer);
+    const fail = (error: Error): void => end(isConnected ? answerAfter(error) : answerBefore(error));
     outgoing.once("socket", (socket) =>
       socket.once("connect", () => {
         isConnected = true;
@@ -83,6 +83,10 @@ async function readBody(incoming: IncomingMessage, response: OpenResponse): Prom
 function headOf({ statusCode: status = 0, rawHeaders }: IncomingMessage): ResponseHead {
   const lines = rawHeaders.flatMap((name, at) => (at % 2 === 0 ? `${name}:${rawHeaders[at + 1]}` : []));
   return { status, headers: headersOf(lines) ?? new Map() };
+}
+
+function answerBefore(error: Error): Body {
+  return ["EMFILE", "ENFILE", "EADDRNOTAVAIL", "ENOBUFS"].includes(errorCode(error)) ? limitAnswer("sockets") : refusedAnswer;
 }
 
 /** The codes of Node's HTTP parser begin with `HPE_`. */

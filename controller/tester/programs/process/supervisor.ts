@@ -120,10 +120,11 @@ export class Supervisor {
     this.#closed = new Promise((resolve) => child.once("close", resolve));
     if (child.pid !== undefined) cleanup.watch(child.pid);
     const read = (text: string) => this.#read(text);
-    const serverLog = command.isServer === true && child.stdout !== null ? splitOutput(child.stdout, read) : null;
-    const messages = child.stdio[descriptor];
+    // A process that could not be started for lack of files has no streams.
+    const serverLog = command.isServer === true && child.stdout != null ? splitOutput(child.stdout, read) : null;
+    const messages = child.stdio?.[descriptor];
     this.#messages = serverLog === null && messages instanceof Readable ? messages : null;
-    const logs = [child.stderr, ownsOutput ? child.stdout : serverLog].filter((stream) => stream !== null);
+    const logs = [child.stderr, ownsOutput ? child.stdout : serverLog].filter((stream) => stream != null);
     for (const stream of logs) {
       const input = stream.pipe(breakingLongLines((text) => withUsersPaths(text, command)));
       log.follow(null, input);

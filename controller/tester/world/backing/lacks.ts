@@ -7,30 +7,27 @@ import { type Doubt, voiding } from "../../programs/doubt.ts";
 const namedMax = 5;
 const advice = "with a server of your own and --outside (docs/reference/backing-services.md).";
 
-type Group = { readonly names: Set<string>; readonly fromUs: number | undefined };
+type Group = { readonly names: Set<string>; readonly fromUs: number };
 
 /** What the boards of one run have reported. See `OnLack`. */
 export class Lacks {
-  #certain: Group | null = null;
-  #guessed: Group | null = null;
+  readonly #byIsGuess = new Map<boolean, Group>();
 
   /** @param atUs No later than the request, in the run's time. */
-  add(lack: string, isGuess: boolean, atUs: number | undefined): void {
-    const { names } = isGuess
-      ? (this.#guessed ??= { names: new Set(), fromUs: atUs })
-      : (this.#certain ??= { names: new Set(), fromUs: atUs });
+  add(lack: string, isGuess: boolean, atUs: number): void {
+    const { names } = this.#byIsGuess.getOrInsert(isGuess, { names: new Set(), fromUs: atUs });
     if (names.size < namedMax) names.add(lack);
   }
 
   /** A guess voids no run, since a client may only have tried that request, and works without it. */
   get doubts(): readonly Doubt[] {
-    const [certain, guessed] = [this.#certain, this.#guessed];
+    const [certain, guessed] = [this.#byIsGuess.get(false), this.#byIsGuess.get(true)];
     const doubts: Doubt[] = [];
-    if (certain !== null) {
+    if (certain !== undefined) {
       const reason = `The program uses ${listed([...certain.names])}, which the services of --with lack. Test it ${advice}`;
       doubts.push(voiding(reason, certain.fromUs));
     }
-    if (guessed !== null) {
+    if (guessed !== undefined) {
       const reason =
         `The program has sent ${listed([...guessed.names])}, which the services of --with do not know. ` +
         `Unless that is a mistake, test it ${advice}`;
