@@ -24,7 +24,8 @@ export function explainFileError(error: unknown): string | null {
   const path = "dest" in error ? error.dest : "path" in error ? error.path : null;
   if (code === "EMFILE" || code === "ENFILE") return "Too many files are open. Raise ulimit -n, or end other programs.";
   // A write to an open file has no path. Neither have errors of sockets and signals, which share some of the codes.
-  if (typeof path !== "string") return problems[code] === noSpace ? `A file cannot be written: ${noSpace} ${temporaryAdvice()}` : null;
+  if (typeof path !== "string")
+    return problems[code] === noSpace ? `A file cannot be written: ${noSpace} ${temporaryAdvice()}` : null;
   if (error.syscall === "mkdtemp") {
     return `The temporary folder ${path} cannot be created (${code}). Set TMPDIR to a folder that you can write to.`;
   }

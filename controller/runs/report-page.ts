@@ -1,8 +1,9 @@
 /** Adds the page to the report of a stored run, so that the report shows every message and can go back in time. */
 
-import { readFileSync } from "node:fs";
+import { readFileSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { messageOf } from "../../device/errors.ts";
+import { HeapFull, hasHeapFor } from "../base/limits/heap.ts";
 import type { Shell } from "../base/shell.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { frameInReport } from "../experiment/report/page-frame.ts";
@@ -11,10 +12,15 @@ import { runFiles } from "./run-files.ts";
 import { readRunFolder, type StoredExperiment, type StoredTestRun } from "./stored-run.ts";
 import { storedWalkthroughOf } from "./tester/stored-walkthrough.ts";
 
+/** The records are in memory as a file's text, as objects, and in the page's text. */
+const copies = 4;
+
 /** Without the page, the report is still complete, so a failure is only reported. @param folder The path of the run's folder */
 export async function addPageToReport(folder: string, { err }: Pick<Shell, "err">): Promise<void> {
   const file = join(folder, runFiles.report);
   try {
+    const sizeOf = (name: string) => statSync(join(folder, name), { throwIfNoEntry: false })?.size ?? 0;
+    if (!hasHeapFor(copies * (sizeOf(runFiles.events) + sizeOf(runFiles.history)))) throw new HeapFull("The page");
     const stored = readRunFolder(folder, folder);
     if (stored.kind === "schedule") return;
     replaceFile(file, frameInReport(readFileSync(file, "utf8"), await pageOf(stored)));

@@ -22,7 +22,14 @@ import { namedServersOf, readOutsideVariables } from "./programs/outside/variabl
 import type { ReportedRun } from "./report/figures.ts";
 import { noFaults } from "./run/calm-run.ts";
 import { withPorts } from "./run/discover-ports.ts";
-import { type CommandProgram, type ExecuteRun, executeRun, type NodeProgram, type RunTools, watchResources } from "./run/execute.ts";
+import {
+  type CommandProgram,
+  type ExecuteRun,
+  executeRun,
+  type NodeProgram,
+  type RunTools,
+  watchResources,
+} from "./run/execute.ts";
 import { outsideService } from "./run/outside-service.ts";
 import { findWhetherItKeepsTurns } from "./run/probe-node.ts";
 import { findWhetherServerKeepsTurns } from "./run/probe-server.ts";

@@ -13,7 +13,7 @@ import {
   withHiddenHeaders,
 } from "./http-calls.ts";
 import { findMisfit } from "./model-misfit.ts";
-import { withOneIntegerType, withPlainNumbers } from "./plain-numbers.ts";
+import { copyOfFields, withOneIntegerType, withPlainNumbers } from "./plain-numbers.ts";
 
 const name = "linearizable";
 
@@ -49,7 +49,7 @@ export function judgeByModel(
 export function modelCallOf({ client, request, answer, outcome, invokedAtUs, completedAtUs }: Call): ModelCall<Body> {
   return {
     process: client,
-    input: structuredClone(request),
+    input: copyOfFields(request),
     output: outcome === "ok" && answer !== null ? outputOf(answer) : undefined,
     outcome,
     start: invokedAtUs,

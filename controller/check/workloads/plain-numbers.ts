@@ -20,6 +20,14 @@ export function withOneIntegerType<Each extends { readonly output?: unknown }>(
   return calls.map((call) => ({ ...call, output: withHiddenFieldsOf(call.output, mapLeaves(call.output, widened)) }));
 }
 
+/** Unlike `structuredClone`, it shares the strings, which may be large. */
+export function copyOfFields<Fields extends object>(fields: Fields): Fields {
+  return Object.assign(
+    { ...fields },
+    mapLeaves(fields, (leaf) => leaf),
+  );
+}
+
 /** Keeps the headers of a response. */
 function withHiddenFieldsOf(original: unknown, copy: unknown): unknown {
   if (!isObject(original) || !isObject(copy)) return copy;

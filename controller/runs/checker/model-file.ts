@@ -5,8 +5,9 @@ import { createContext, Script } from "node:vm";
 import { stackOf } from "../../../device/errors.ts";
 import { objectOr } from "../../../device/json.ts";
 import type { Body } from "../../../device/node/message.ts";
-import { cpuMs, hasUsedUp, starvation, timeoutsFor } from "../../base/cpu-time.ts";
-import { UserError } from "../../base/shell.ts";
+import { cpuMs, hasUsedUp, starvation, timeoutsFor } from "../../base/limits/cpu-time.ts";
+import { HeapFull } from "../../base/limits/heap.ts";
+import { NoVerdict, UserError } from "../../base/shell.ts";
 import { type AnyVerdict, judgeAny } from "../../check/any-verdict.ts";
 import type { AnyHistory } from "../../check/history/formats.ts";
 import { type CheckClock, checkLimits } from "../../check/linearizability/budget.ts";
@@ -77,6 +78,7 @@ export function runModel<Result>(name: string, limitMs: number, run: () => Resul
 
 function withPlace(error: unknown, name: string): unknown {
   if (!(error instanceof ModelError)) return error;
+  if (error.cause instanceof HeapFull) return new NoVerdict(`There is no verdict. ${error.cause.message}`);
   const line = stackOf(error.cause).split(`${name}:`)[1]?.match(/^\d+/)?.[0];
   return new UserError(`${name}${line === undefined ? "" : `:${line}`}: ${error.message}`);
 }

@@ -9,6 +9,7 @@ import { isPlain } from "../../check/own-model/data.ts";
 import { ModelError } from "../../check/own-model/model.ts";
 import { findNonJson } from "../../check/workloads/model-misfit.ts";
 import type { WorkloadName } from "../../experiment/programs/workload-names.ts";
+import { withHeapLimit } from "../../tester/plan/workloads/heap-limit.ts";
 import { httpMessageOf } from "../../tester/plan/workloads/http-model.ts";
 import { workloads } from "../../tester/plan/workloads/index.ts";
 import {
@@ -61,7 +62,7 @@ export async function findWorkload(
 }
 
 function modelFileOf(exported: Readonly<Record<string, unknown>>): ModelFile {
-  const model = modelIn(exported);
+  const model = withHeapLimit(modelIn(exported));
   const { generate, finalReads = () => [], mayWait, timeoutMs = 1_000 } = exported;
   requireFunction(generate, 'generate(random) { return { type: "get", key: random.between(0, 5) }; }');
   requireFunction(finalReads, 'finalReads(calls) { return [{ type: "get", key: 0 }]; }');

@@ -1,16 +1,17 @@
 /** Advances the time of a run: from event to event in virtual time, or in real time without the stalls of the machine. */
 
-import { getHeapStatistics } from "node:v8";
-import { grouped, seconds } from "../../base/words.ts";
+import { seconds } from "../../base/words.ts";
 import type { AwaitChange } from "../../check/raft/awaits.ts";
 import { isLibrary, type Library } from "../../check/raft/wording.ts";
 import type { MachineStall } from "../../experiment/run-result.ts";
+import { voiding } from "../programs/doubt.ts";
 import { EndlessTurn } from "../programs/failures.ts";
 import type { GoroutineDelay, HostListener, StartHost } from "../programs/host-listener.ts";
 import { type Guard, Interrupted } from "../programs/modules/guard.ts";
 import type { NodeDirectories } from "../world/disk/node-directory.ts";
 import type { DirectedSettings } from "./director.ts";
 import { type MachineWatch, watchMachine } from "./machine-watch.ts";
+import { MemoryWatch } from "./memory-watch.ts";
 import { Run } from "./run.ts";
 
 /** How the caller follows and stops a run. */
@@ -26,8 +27,6 @@ const shortWaitUs = 100;
 /** The virtual time between two checks of the run by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
-/** The share of this process's memory that a run may fill. */
-const heapShareMax = 0.75;
 /** In virtual time, a run may take this many times as long as it lasts, or `usMin` if that is more. */
 const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 
@@ -53,8 +52,10 @@ export class RunDriver {
   delays: GoroutineDelay[] | null = null;
   readonly #guard: Guard | null;
   readonly #isRealTime: boolean;
+  readonly #isOfModel: boolean;
   readonly #watcher: RunWatcher;
   readonly #machine: MachineWatch;
+  readonly #memory: MemoryWatch;
   readonly #stopWatching: () => void;
   /** The machine's clock at the last check before the clients began. */
   #startUs = 0;
@@ -75,6 +76,8 @@ export class RunDriver {
     this.#guard = guard;
     this.#isRealTime = settings.isRealTime;
     this.#watcher = watcher;
+    this.#isOfModel = settings.workload.isUserDefined === true;
+    this.#memory = new MemoryWatch(this.#isOfModel);
     const listener: HostListener = {
       onHandshake: (message) => {
         if (isLibrary(message.body["library"])) this.library = message.body["library"];
@@ -209,14 +212,11 @@ export class RunDriver {
   }
 
   #checkCosts(): void {
-    const { used_heap_size: usedBytes, heap_size_limit: limitBytes } = getHeapStatistics();
-    if (usedBytes > heapShareMax * limitBytes) {
-      throw new Abandoned(
-        `The run was stopped, because it has filled ${grouped(usedBytes / 2 ** 20)} MiB of memory. Do the nodes send large messages ` +
-          "without end? Otherwise use a lower --rate or --time-limit.",
-      );
-    }
     const { world, beganAtUs } = this.run;
+    const lack = this.#memory.check(world.log);
+    // A model's run stops so early that its records can still be judged and stored.
+    if (lack !== null && this.#isOfModel) this.run.endVoid(voiding(lack, world.nowUs));
+    if (lack !== null) throw new Abandoned(lack);
     const clockUs = this.#machine.clockUs();
     if (beganAtUs === null) this.#startUs = clockUs;
     const takenUs = clockUs - this.#startUs;

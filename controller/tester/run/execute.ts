@@ -109,7 +109,11 @@ export async function executeRun(
         onForeignPort: (place) => guards?.noteRefusal(place),
       },
       startHostOf(program, settings, { data, ledgers, ...sockets }, { ...tools, onErrorLine }),
-      { ...tools.watcher, isInterrupted: () => network?.hasStray === true || resources?.isExhausted === true || tools.watcher.isInterrupted() },
+      {
+        ...tools.watcher,
+        isInterrupted: () =>
+          network?.hasStray === true || resources?.isExhausted === true || tools.watcher.isInterrupted(),
+      },
       guard,
       data,
     );
@@ -187,7 +191,11 @@ export async function recordRun(driver: RunDriver): Promise<RecordedRun> {
 }
 
 /** What watches and guards the real sockets and files of processes. */
-type Sockets = { readonly network: RealNetwork; readonly guards: RunGuard; readonly resources: ResourceWatch | undefined };
+type Sockets = {
+  readonly network: RealNetwork;
+  readonly guards: RunGuard;
+  readonly resources: ResourceWatch | undefined;
+};
 
 /** What the processes of one run share. */
 type HostParts = Partial<Sockets> & { readonly data: DataDirectories; readonly ledgers: TimestampLedgers };

@@ -71,8 +71,8 @@ export class Run {
   readonly #director: Director | null;
   /** How many events of the world were examined. */
   #examined = 0;
-  /** Set at a response that the clients cannot read, which ends the run. */
-  #clientLimit: Doubt | null = null;
+  /** See `endVoid`. */
+  #doubt: Doubt | undefined;
   /** For each node, the client that sends the workload's setup or readiness request after each start. */
   readonly #preparerOf = new Map<string, string>();
   /** By node: identifies the wait for its readiness. Replaced when it listens, and removed when it starts. */
@@ -223,20 +223,21 @@ export class Run {
   /** Throws the first error of a program. */
   examine(): void {
     const { world, nodes } = this;
-    if (this.#services?.doubts.some(({ voidsRun }) => voidsRun)) this.#endVoid();
+    if (this.#services?.doubts.some(({ voidsRun }) => voidsRun)) this.endVoid();
     for (; this.#examined < world.log.length; this.#examined += 1) {
       const event = world.log[this.#examined];
       if (event?.kind === "fails" && !this.#sockets.tolerates(event.error)) throw failureOf(event.node, event.error);
-      if (event !== undefined && this.#settings.workload.http !== undefined) this.#clientLimit = clientLimitIn(event);
-      if (this.#clientLimit !== null) this.#endVoid();
+      const limit = event && this.#settings.workload.http && clientLimitIn(event);
+      if (limit) this.endVoid(limit);
       if (event?.kind === "message" && event.lost === "unknown receiver") {
         throw unknownReceiver(event.by, event.message, nodes);
       }
     }
   }
 
-  /** Ends a run that a doubt voids. Its result then has that instead of this failure. */
-  #endVoid(): never {
+  /** Ends a run that this doubt voids, or one of its services. Its result then has that instead of the thrown failure. */
+  endVoid(doubt?: Doubt): never {
+    this.#doubt = doubt;
     // The open calls may have had an effect on the earlier answers, which still count.
     this.giveUp();
     throw new NodeFailure("The run is void.");
@@ -280,7 +281,7 @@ export class Run {
       ...(!this.#settings.isRealTime && { isVirtualTime: true }),
       ...(this.#director !== null && { stage: this.#director.record }),
     };
-    return withDoubts(recorded, this.#clientLimit, ...(this.#services?.doubts ?? []));
+    return withDoubts(recorded, this.#doubt, ...(this.#services?.doubts ?? []));
   }
 
   /** Those of the history. One of them may have ended the run. */

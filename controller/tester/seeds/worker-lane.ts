@@ -7,6 +7,7 @@ import { join } from "node:path";
 import { parseExact, stringifyExact } from "../../../device/node/exact-json.ts";
 import { Child, forkModule } from "../../base/child/child.ts";
 import { CleanupProcess } from "../../base/child/cleanup-process.ts";
+import { hasHeapFor } from "../../base/limits/heap.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { RunWatcher } from "../run/driver.ts";
 import { executeRun, type NodeProgram } from "../run/execute.ts";
@@ -60,7 +61,7 @@ export class WorkerLane {
   /** `null` if the job has thrown an error there, or the worker has died. The test's own lane then meets that error itself. */
   async run(job: Job, watcher: RunWatcher): Promise<JobResult | null> {
     const message = await this.#ask({ kind: "run", job }, watcher);
-    return message?.kind === "result" ? resultOf(message) : null;
+    return message?.kind === "result" && hasRoomFor(message.json) ? resultOf(message) : null;
   }
 
   /** Tries variants of this job's run. */
@@ -100,6 +101,11 @@ export class WorkerLane {
   }
 }
 
+/** The test's process has the same limit, and must still check and store its own runs. Its lane stops a run that lacks the room. */
+function hasRoomFor(json: string): boolean {
+  return hasHeapFor(8 * json.length);
+}
+
 function resultOf({ json, writtenFiles }: Extract<WorkerMessage, { kind: "result" }>): JobResult {
   const { digest, run } = parseExact(json) as JobResult;
   return { digest, run: run && { ...run, result: { ...run.result, writtenFiles } } };
@@ -107,6 +113,7 @@ function resultOf({ json, writtenFiles }: Extract<WorkerMessage, { kind: "result
 
 function messageOf({ digest, run }: JobResult): WorkerMessage {
   const json = stringifyExact({ digest, run: run && { ...run, result: { ...run.result, writtenFiles: undefined } } });
+  if (!hasRoomFor(json)) return { kind: "failed" };
   return { kind: "result", json, writtenFiles: run?.result.writtenFiles ?? [] };
 }
 

@@ -15,13 +15,16 @@ const fullDisk = { reason: expect.stringContaining("TMPDIR"), voidsRun: true, fr
 const outages = (words: string) => ({ reason: expect.stringContaining(words), causes: "outages" });
 const failure = (ending) => ({ message: "n0 ended.", lastErrors: [], ending });
 
-test.each([{ bytes: 4_096 }, { inodes: 0 }])("a disk with %j voids the run from the look before, even if it recovers", (lack) => {
-  const { machine, watch } = watched();
-  Object.assign(machine, lack);
-  watch.look();
-  Object.assign(machine, { bytes: 500e6, inodes: 1e6 });
-  expect([watch.isExhausted, watch.stop(null)]).toMatchObject([true, [fullDisk]]);
-});
+test.each([{ bytes: 4_096 }, { inodes: 0 }])(
+  "a disk with %j voids the run from the look before, even if it recovers",
+  (lack) => {
+    const { machine, watch } = watched();
+    Object.assign(machine, lack);
+    watch.look();
+    Object.assign(machine, { bytes: 500e6, inodes: 1e6 });
+    expect([watch.isExhausted, watch.stop(null)]).toMatchObject([true, [fullDisk]]);
+  },
+);
 
 test.each([
   [{ code: "EDQUOT" }, fullDisk],
@@ -34,7 +37,11 @@ test.each([
 });
 
 test("a node's ENOSPC counts unless the disk has always had much room", () => {
-  const roomy = new ResourceWatch({ free: () => ({ bytes: 1e11, inodes: 1e6 }), tryWrite: () => null, openFilesMax: 1e6 });
+  const roomy = new ResourceWatch({
+    free: () => ({ bytes: 1e11, inodes: 1e6 }),
+    tryWrite: () => null,
+    openFilesMax: 1e6,
+  });
   const { watch } = watched();
   for (const each of [roomy, watch]) each.noteLine("Error: ENOSPC: no space left on device, write");
   expect([roomy.stop(null), watch.stop(null)]).toMatchObject([[], [fullDisk]]);

@@ -91,7 +91,8 @@ export class ResourceWatch {
     for (const line of lastErrors) this.noteLine(line);
     if (ending?.kind === "unstarted" && startErrors.includes(ending.code ?? "")) this.#noteLimit(this.nowUs());
     if (ending?.kind === "exited" && (ending.signal === "SIGKILL" || ending.status === killedStatus)) {
-      const reason = "No fault has killed it, so this machine may be out of memory. End other programs, or use fewer nodes.";
+      const reason =
+        "No fault has killed it, so this machine may be out of memory. End other programs, or use fewer nodes.";
       this.#doubts.limited ??= { reason, causes: "outages", fromUs: this.#writtenUs[0] };
     }
     this.look();
@@ -148,6 +149,7 @@ const thisMachine: Resources = {
     }
   },
   openFilesMax: Number(
-    orElse(() => /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1], undefined) ?? Number.POSITIVE_INFINITY,
+    orElse(() => /^Max open files +(\d+)/m.exec(readFileSync("/proc/self/limits", "latin1"))?.[1], undefined) ??
+      Number.POSITIVE_INFINITY,
   ),
 };

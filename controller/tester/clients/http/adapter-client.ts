@@ -86,7 +86,9 @@ function headOf({ statusCode: status = 0, rawHeaders }: IncomingMessage): Respon
 }
 
 function answerBefore(error: Error): Body {
-  return ["EMFILE", "ENFILE", "EADDRNOTAVAIL", "ENOBUFS"].includes(errorCode(error)) ? limitAnswer("sockets") : refusedAnswer;
+  return ["EMFILE", "ENFILE", "EADDRNOTAVAIL", "ENOBUFS"].includes(errorCode(error))
+    ? limitAnswer("sockets")
+    : refusedAnswer;
 }
 
 /** The codes of Node's HTTP parser begin with `HPE_`. */

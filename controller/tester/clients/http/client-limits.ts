@@ -21,7 +21,10 @@ const limits = {
     text: "the response is compressed",
     advice: "Compress only if Accept-Encoding allows it, and do not set that header.",
   },
-  sockets: { text: "this machine has no file or port left for a connection", advice: "Raise ulimit -n, or lower --rate." },
+  sockets: {
+    text: "this machine has no file or port left for a connection",
+    advice: "Raise ulimit -n, or lower --rate.",
+  },
   http2: { text: "the server speaks HTTP/2", advice: "Let it serve HTTP/1.1 on PORT in tests." },
   tls: { text: "the server speaks TLS", advice: "Let it serve plain HTTP on PORT in tests." },
 } as const;

@@ -3,7 +3,6 @@
 import { messageOf } from "../../../../device/errors.ts";
 import { type Body, errorCodes } from "../../../../device/node/message.ts";
 import { createRandom, type Random } from "../../../../device/random.ts";
-import { cpuMs } from "../../../base/cpu-time.ts";
 import { count, listed } from "../../../base/words.ts";
 import { excerpt } from "../../../check/history/history.ts";
 import { timeCalls } from "../../../check/own-model/calls.ts";
@@ -12,9 +11,10 @@ import { GuardedModel } from "../../../check/own-model/guarded-model.ts";
 import { type Call, type Model, ModelError } from "../../../check/own-model/model.ts";
 import { findDoubts, readsAbout } from "../../../check/workloads/doubted-reads.ts";
 import type { HttpEnding } from "../../../check/workloads/http-calls.ts";
-import { judgeByModel, modelCallOf } from "../../../check/workloads/model-calls.ts";
+import { modelCallOf } from "../../../check/workloads/model-calls.ts";
 import { findNonJson } from "../../../check/workloads/model-misfit.ts";
 import { DrawAhead, type DrawContext } from "./draw-ahead.ts";
+import { judgeWithinHeap } from "./heap-limit.ts";
 import { checkedOutcome, HttpOutcomes, httpMessageOf } from "./http-model.ts";
 import { mostLike } from "./likeness.ts";
 import type { Doubts, EndDecisions, EndDemands, Requests, Workload } from "./workload.ts";
@@ -47,7 +47,8 @@ export const modelProtocol = {
   isUserDefined: true,
 } as const;
 
-const rehearsedRequests = 100;
+/** The rehearsal ends at the first of these limits, since it keeps its requests. */
+const rehearsal = { requests: 100, textBytes: 4 << 20 } as const;
 /** How often the generator is asked for one probe. Only one of these requests is sent. */
 const candidatesMax = 200;
 
@@ -71,7 +72,7 @@ export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
       return mayWait;
     },
     start: (random) => startRequests(file, run, random, http),
-    judge: (calls, { checkStepsMax }) => run("check", () => judgeByModel(file.model, calls, checkStepsMax, cpuMs)),
+    judge: (calls, { checkStepsMax }) => run("check", () => judgeWithinHeap(file.model, calls, checkStepsMax)),
   };
 }
 
@@ -86,7 +87,12 @@ export function speaksHttp({ generate }: Pick<ModelFile, "generate">, run: RunUs
 export function rehearse(file: ModelFile, run: RunUserCode): void {
   const draw = () => {
     const { next } = startRequests(file, run, createRandom("rehearsal"));
-    return Array.from({ length: rehearsedRequests }, () => next(0));
+    const drawn: Body[] = [];
+    for (let bytes = 0; drawn.length < rehearsal.requests && bytes < rehearsal.textBytes;) {
+      drawn.push(next(0));
+      bytes += JSON.stringify(drawn.at(-1)).length;
+    }
+    return drawn;
   };
   const inputs = draw();
   const again = draw();

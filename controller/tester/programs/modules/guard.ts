@@ -6,7 +6,7 @@ import { Script } from "node:vm";
 import { Worker } from "node:worker_threads";
 import { platform } from "../../../../device/board/platform.ts";
 import { errorCode } from "../../../../device/errors.ts";
-import { cpuMs, hasUsedUp, Starved, starvation, timeoutsFor } from "../../../base/cpu-time.ts";
+import { cpuMs, hasUsedUp, Starved, starvation, timeoutsFor } from "../../../base/limits/cpu-time.ts";
 import { UserError } from "../../../base/shell.ts";
 
 const entry = Symbol.for("adrift.guarded");

@@ -82,8 +82,9 @@ export class HttpReader {
     this.isHeadTooLong = isTooLong && start !== null;
     this.#isForeign = isTooLong || (lineEnd === -1 ? !this.#mayBecomeStartLine(buffer) : start === null);
     if (this.#isForeign || start === null || end === -1) return null;
-    const headers = headersOf(buffer.slice(0, end).split("\r\n").slice(1));
-    const { method = "", target = "", status = 0 } = start.groups ?? {};
+    // V8's slices keep their whole string alive, so a recorded header would keep the body. These are copies.
+    const headers = headersOf(structuredClone(buffer.slice(0, end)).split("\r\n").slice(1));
+    const { method = "", target = "", status = 0 } = structuredClone({ ...start.groups });
     const head = headers && { method, target, status: Number(status), headers };
     const expected = head && this.#bodyOf(head);
     this.#isForeign = expected === null;

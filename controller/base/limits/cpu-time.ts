@@ -1,6 +1,6 @@
 /** Time limits for synchronous code that count only the time in which this process has a CPU. */
 
-import { NoVerdict } from "./shell.ts";
+import { NoVerdict } from "../shell.ts";
 
 /** The timeouts of the attempts, as multiples of the limit. */
 const timeoutFactors = [1, 2, 4] as const;
