@@ -1,4 +1,4 @@
-/** Time limits for synchronous code that count only the time in which this process has a CPU. */
+/** Time limits for synchronous code that count only the time in which this thread has a CPU. */
 
 import { NoVerdict } from "../shell.ts";
 
@@ -10,9 +10,9 @@ const dueShare = 0.9;
 /** A timeout has passed, but the code has had too little CPU time in it. The work must start again, with the next timeout. */
 export class Starved extends Error {}
 
-/** The CPU time of this process so far. */
+/** The CPU time of this thread so far. */
 export function cpuMs(): number {
-  const { user, system } = process.cpuUsage();
+  const { user, system } = process.threadCpuUsage();
   return (user + system) / 1_000;
 }
 

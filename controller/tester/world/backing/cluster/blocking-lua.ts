@@ -5,8 +5,9 @@ import { Threads } from "../../../../../device/board/gateways/threads.ts";
 import type { Thread } from "../../../../../device/gateway/gateway.ts";
 import { isList, type Json, objectOr } from "../../../../../device/json.ts";
 import type { Random } from "../../../../../device/random.ts";
+import { cpuMs } from "../../../../base/limits/cpu-time.ts";
 
-/** By `waitedMs`. A real board allows 2 s, but a slow machine must not end a script that it would have let finish. */
+/** In the CPU time of this thread, which spins meanwhile. A real board allows 2 s, but this machine may be slower. */
 const scriptMsMax = 5_000;
 const startMsMax = 60_000;
 
@@ -34,7 +35,7 @@ export class BlockingLua {
 
   #send(message: Json): void {
     this.#thread ??= this.#start();
-    this.#deadlineMs ??= waitedMs() + scriptMsMax;
+    this.#deadlineMs ??= cpuMs() + scriptMsMax;
     this.#thread.send(message);
   }
 
@@ -56,22 +57,16 @@ export class BlockingLua {
 
   #start(): Thread {
     const thread = this.#threads.start(this.#program);
-    const { kind, reason = "it does not answer" } = objectOr(receiveUntil(thread, waitedMs() + startMsMax));
+    const { kind, reason = "it does not answer" } = objectOr(receiveUntil(thread, cpuMs() + startMsMax));
     if (kind !== "ready") throw new Error(`Lua cannot be started: ${reason}`);
     return thread;
   }
 }
 
 function receiveUntil(thread: Thread, deadlineMs: number): Json | undefined {
-  while (waitedMs() < deadlineMs) {
+  while (cpuMs() < deadlineMs) {
     const message = thread.receive();
     if (message !== undefined) return message;
   }
   return undefined;
-}
-
-/** This thread spins while it waits, so its CPU time is a clock that stands still whenever the machine withholds the CPU. */
-function waitedMs(): number {
-  const { user, system } = process.threadCpuUsage();
-  return (user + system) / 1_000;
 }
