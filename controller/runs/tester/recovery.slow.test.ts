@@ -125,6 +125,7 @@ describe("outside faults, no request may fail", () => {
   test.each([
     ["after a fault", '(node.id !== "n" + (key % 3) || hasRestarted) && 11', crash("n0")],
     ["without any fault", 'type === "put" && 14', "[]"],
+    ["also if no later request is like it", "key === 30 && 11", "[]"],
   ])("some node must serve a request that others refuse, %s", async (_, refusal, faults) => {
     const { recovery } = await tryService(model(), service(refusal), faults);
     expect(recovery).toMatchObject({
@@ -237,6 +238,15 @@ describe("the final reads", () => {
       crash("n1"),
     );
     expect(recovery).toMatchObject({ verdict: "invalid", reason: expect.stringMatching(/^n1 still answered “get/) });
+  });
+
+  test("must not fail even once in a run without faults", async () => {
+    const onGet = 'if (node.nowMs < 15_000) return { type: "error", code: 13 }';
+    const { promises } = await tryService(storeModel(onlyWrites), replicas({ onGet }), "[]", 1);
+    expect(promises.find(({ name }) => name === "answers")).toMatchObject({
+      verdict: "invalid",
+      calls: [{ isFinal: true }],
+    });
   });
 
   test("give no verdict if no node serves them, but need not recover", async () => {

@@ -67,6 +67,8 @@ export class Load {
   readonly #clientStates: readonly ClientState[];
   /** The requests that were sent, without the final ones. */
   readonly #sent: SentRequest[] = [];
+  /** By the name of a client that has sent a request. */
+  readonly #indexes = new Map<string, number>();
   #beganUs = 0;
   #finishingSinceUs: number | null = null;
   #clientCount = 0;
@@ -214,6 +216,7 @@ export class Load {
     const { world, clients, requests, liars } = this.#parts;
     const { name, node, index } = client;
     this.#sent.push({ atUs: world.nowUs, client: index, draw: draw ?? this.#sent.length });
+    this.#indexes.set(name, index);
     client.isBusy = true;
     this.isGenerating = true;
     const question = { client: name, node, body: requests.next(index, draw), timeoutUs: this.patienceUs };
@@ -233,7 +236,13 @@ export class Load {
   }
 
   #askFinally(): void {
-    const parts = { ...this.#parts, calls: this.calls, patienceUs: this.patienceUs, newClient: () => this.newClient() };
+    const parts = {
+      ...this.#parts,
+      calls: this.calls,
+      patienceUs: this.patienceUs,
+      newClient: () => this.newClient(),
+      indexOf: (client: string) => this.#indexes.get(client),
+    };
     start(endRun(this.#settings, parts), (recovery) => {
       if (this.#phase === "stopped") return;
       this.recovery = recovery;

@@ -5,14 +5,14 @@ import { count, seconds } from "../../base/words.ts";
 import { broken, type Call, endOf } from "../../check/workloads/calls.ts";
 import { isHttpRequest, isHttpResponse } from "../../check/workloads/http-calls.ts";
 import { bodyText } from "../clients/body-text.ts";
-import { errorsWithoutFault } from "../clients/errors.ts";
+import { withoutFault } from "../clients/without-fault.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
 import type { RecordedRun } from "../run/result.ts";
 import type { Finding } from "./doubts.ts";
 
 /** `null` if there is none. */
 export function judgeErrors(run: RecordedRun, workload: Workload): Finding | null {
-  const errors = errorsWithoutFault(run, workload);
+  const errors = withoutFault("error", run, workload);
   const [first] = errors;
   if (first === undefined) return null;
   const others = errors.length === 1 ? "" : ` So did ${count(errors.length - 1, "other request")}.`;

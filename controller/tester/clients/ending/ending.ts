@@ -10,8 +10,8 @@
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { RunSettings } from "../../plan/settings.ts";
 import { type EndDecisions, settleUs } from "../../plan/workloads/workload.ts";
-import { errorsWithoutFault } from "../errors.ts";
 import { demandsAnswers, findHanging } from "../unanswered.ts";
+import { withoutFault } from "../without-fault.ts";
 import { endBuiltIn } from "./built-in.ts";
 import { FinalReads, type ReadResult } from "./final-reads.ts";
 import type { EndingParts, Recovery } from "./parts.ts";
@@ -39,7 +39,7 @@ export function* endRun(settings: RunSettings, parts: EndingParts): Routine<Reco
   const hasErrors =
     !settings.isRealTime &&
     settings.allowsErrors !== true &&
-    errorsWithoutFault({ ...records(), calls, isVirtualTime: true }, workload).length > 0;
+    withoutFault("error", { ...records(), calls, isVirtualTime: true }, workload).length > 0;
   const hasServedAll = records().faults.length === 0 && calls.every(({ outcome }) => outcome === "ok");
   const needsProbes = !hasServedAll && !hasErrors && !hangs();
   return yield* readAndProbe(settings, parts, { service, decisions: requests.ending, needsProbes });
@@ -53,7 +53,6 @@ function* readAndProbe(settings: RunSettings, parts: EndingParts, steps: Steps):
   const { service, decisions, needsProbes } = steps;
   const { nodes, limitUs, sinceFault } = service;
   const [fromUs, hadFaults] = [world.nowUs, records().faults.length > 0];
-  const load = [...calls];
   const reads = requests.readBack?.() ?? [];
   const results: ReadResult[] = [];
   const isFine = (): boolean => service.outage === null && results.every(({ end }) => end === "agreed");
@@ -66,7 +65,7 @@ function* readAndProbe(settings: RunSettings, parts: EndingParts, steps: Steps):
   let probes: readonly Call[] = [];
   // Without final reads, nothing has checked the history yet.
   if (needsProbes && isFine() && (reads.length > 0 || decisions.findDoubts(calls, [], null, true) !== null))
-    probes = yield* probe(settings, parts, service, { load, decisions });
+    probes = yield* probe(settings, parts, service, decisions);
   const servedUs = isFine() && hadFaults && probes.length > 0 ? sinceFault.waitedUs : null;
   const changes = probes.flatMap(({ request, outcome }) => (outcome === "fail" ? [] : request));
   const laterReads = isFine() && changes.length > 0 ? decisions.readAgain(changes) : [];

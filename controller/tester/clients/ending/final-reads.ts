@@ -99,6 +99,8 @@ export class FinalReads {
   #errand(client: FinalClient, read: Body): Errand {
     const onCall: Errand["onCall"] = (call, reception) => {
       if (reception === "served") this.#latest.get(read)?.set(call.node, call);
+      // Without a fault, a later answer does not make up for an error.
+      if (reception === "error" && this.#parts.records().faults.length === 0) this.#parts.calls.push(call);
       // A node that has handed its keys over refuses them. An error, however, does not take back an old answer.
       if (reception === "refused") this.#latest.get(read)?.delete(call.node);
     };

@@ -14,6 +14,8 @@ export type EndingParts = {
   readonly calls: Call[];
   readonly patienceUs: number;
   readonly newClient: () => string;
+  /** The number of the client that had this name in the load. */
+  readonly indexOf: (client: string) => number | undefined;
   readonly records: () => Records;
   /** Missing unless the nodes are on boards. */
   readonly boards?: BoardConditions | undefined;

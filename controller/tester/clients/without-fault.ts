@@ -1,31 +1,31 @@
-/** Finds the errors that no fault explains. */
+/** Finds the errors and refusals that no fault explains. */
 
 import { isDefinite } from "../../../device/node/message.ts";
 import { type Call, endOf } from "../../check/workloads/calls.ts";
 import type { Workload } from "../plan/workloads/workload.ts";
-import { receptionOf } from "./accepted.ts";
+import { type Reception, receptionOf } from "./accepted.ts";
 import { exchangesOf, type Records } from "./unanswered.ts";
 
 type Recorded = Records & { readonly calls: readonly Call[]; readonly isVirtualTime?: boolean };
 type Period = { readonly fromUs: number; readonly toUs: number };
 
-/** The errors of the load that came from ready nodes, outside all faults and the time to recover from them. */
-export function errorsWithoutFault(run: Recorded, workload: Workload): readonly Call[] {
+/** The errors or the refusals that came from ready nodes, outside all faults and the time to recover from them. */
+export function withoutFault(wanted: Reception, run: Recorded, workload: Workload): readonly Call[] {
   const calls = answeredCalls(run, workload);
-  const errors = calls.filter((call) => receptionOf(call, workload) === "error");
-  if (errors.length === 0) return [];
+  const found = calls.filter((call) => receptionOf(call, workload) === wanted);
+  if (found.length === 0) return [];
   const readyUs = workload.readinessRequest === undefined ? firstAcceptedUs(calls, workload) : 0;
   const excused = excusedPeriods(run, workload);
-  return errors.filter(
+  return found.filter(
     (call) =>
       call.invokedAtUs >= readyUs &&
       excused.every(({ fromUs, toUs }) => endOf(call) < fromUs || call.invokedAtUs > toUs),
   );
 }
 
-/** The calls of the load that have an answer, also after their client's timeout. The ending judges its own requests. */
-function answeredCalls({ calls, events }: Recorded, workload: Workload): readonly Call[] {
-  const load = calls.filter(({ isFinal }) => !isFinal);
+/** The calls that have an answer, also after their client's timeout. After faults, the ending judges its own requests. */
+function answeredCalls({ calls, events, faults }: Recorded, workload: Workload): readonly Call[] {
+  const load = calls.filter(({ isFinal }) => !isFinal || faults.length === 0);
   if (load.every(({ answer }) => answer !== null)) return load;
   const answers = new Map(exchangesOf(events).map(({ request, answer }) => [`${request.by} ${request.atUs}`, answer]));
   return load.flatMap((call): Call | readonly Call[] => {
