@@ -62,23 +62,34 @@ test("a server that tries again is valid, and its timeline shows requests instea
 
 test("a 5xx may have had an effect, unless outcomeOf says that it had none", async () => {
   const source = server("keys.size % 2 === 0 ? 503 : 200");
-  expect(await testServer(source)).toMatchObject({ verdict: "valid", figures: { fail: 0 } });
+  expect(await testServer(source, "--availability 0.4")).toMatchObject({ verdict: "valid", figures: { fail: 0 } });
   const exported = `export const outcomeOf = ({ status }) => (status === 503 ? "fail" : undefined);`;
   expect(await testServer(source, "", exported)).toMatchObject({ verdict: "invalid", figures: { info: 0 } });
   expect(JSON.parse((await run("replay latest --json")).out).same).toBe(true);
 });
 
-test("a route that always fails leaves the verdict unknown, and other errors get a caveat", async () => {
-  const nested = model.replace('"/keys/" + index', '"/keys/" + index + (index % 2 === 0 ? "/share" : "")');
-  write("nested.mjs", nested);
-  write("server.mjs", server('key.endsWith("/share") ? 500 : 200'));
-  const { out } = await run("test --json --model nested.mjs --node-count 1 --time-limit 2 -- node server.mjs");
-  expect(JSON.parse(out).promises.find(({ name }) => name === "answers")).toMatchObject({
-    verdict: "unknown",
-    reason: expect.stringContaining('"PUT /keys/…/share"'),
-  });
-  const { verdict, caveats } = await testServer(server("keys.size === 2 ? 504 : 200"));
-  expect([verdict, caveats.join()]).toEqual(["valid", expect.stringContaining("1 request got an error status")]);
+test("an error without a fault is invalid, and the advice declares it as a refusal, which some node must serve", async () => {
+  const follower = server().replace(
+    "const key =",
+    'if (process.env.ADRIFT_NODE === "n1" && keys.add(request.url).size > 2) return response.writeHead(503).end();\nconst key =',
+  );
+  const writes = model.replace(/export const finalReads.*/, "");
+  const verdictWith = async (exported: string, nodes = "") => {
+    write("writes.mjs", `${writes}${nodes}\n${exported}`);
+    return testServer(follower, "--model writes.mjs --node-count 2");
+  };
+  const { reason, verdict } = (await verdictWith("")).promises.find(({ name }) => name === "answers");
+  expect([verdict, reason]).toEqual(["invalid", expect.stringMatching(/failed at n1 with the status 503.*no fault/)]);
+  const declaration = reason.slice(reason.indexOf("export const outcomeOf"));
+  expect((await verdictWith(declaration)).verdict).toBe("valid");
+  const alone = await verdictWith(declaration, 'export const nodesWithClients = ["n1"];');
+  expect([alone.verdict, JSON.stringify(alone.promises)]).toEqual(["invalid", expect.stringContaining("No node served")]);
+});
+
+test("an error after the client's timeout counts too, but a late success does not", async () => {
+  const late = (status: number) =>
+    server(`keys.size === 5 ? await new Promise((resolve) => setTimeout(resolve, 3000, ${status})) : 200`);
+  expect([(await testServer(late(200))).verdict, (await testServer(late(504))).verdict]).toEqual(["valid", "invalid"]);
 });
 
 test.each([
@@ -93,7 +104,7 @@ test.each([
   const options = `--model writes.mjs --nemesis crash --time-limit 6 --nemesis-interval 2 ${option}`;
   const result = await testServer(server('hasRestarted ? 500 : (writeFileSync(mark, ""), 200)', restart), options);
   const { verdict, reason } = result.promises.find(({ name }) => name === "recovery");
-  expect([result.time, reason]).toEqual([time, expect.stringMatching(/^"PUT \/keys\/…".*status 500 at n0/)]);
+  expect([result.time, reason]).toEqual([time, expect.stringMatching(/^n0 still answered “PUT \/keys.*status 500/)]);
   // A machine that stalls during the short wait leaves the question open.
   expect(verdict, reason).toBe(reason.includes("The stalls of this machine") ? "unknown" : "invalid");
 });

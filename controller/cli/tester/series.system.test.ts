@@ -97,27 +97,12 @@ test("an error of the model file in a later run is reported as such", async () =
   expect([status, out + err]).toEqual([64, expect.stringContaining("generate")]);
 });
 
-test("a program that needs real time in a later run gets a single run there, which says so", async () => {
+test("a program that needs real time in a later run gets a single run there", async () => {
   const needsThread =
     'if (performance.now() > 30_000) new (process.getBuiltinModule("node:worker_threads").Worker)("0", { eval: true })';
   const { result } = await project({ "server.mjs": server(needsThread), "model.mjs": model.replace("5_000", "1_000") });
   const { document } = await result("--seed 1");
   expect(document).toMatchObject({ verdict: "valid", time: "real", runs: 1, series: null });
-  expect(document.caveats.join()).toContain("More runs find more");
-});
-
-test.each([
-  ["--nemesis crash --time-limit 4 --nemesis-interval 0.5", true],
-  ["--nemesis pause --time-limit 4 --nemesis-interval 0.5", false],
-  ["--nemesis crash", false],
-])("a valid test with %s warns that restarts can hide damage: %s", async (options, warns) => {
-  const { result } = await project({
-    "model.mjs": model.replace("initial: false", "initial: true"),
-    "server.mjs": server("keys.add(request.url)"),
-  });
-  const { document } = await result(options);
-  expect(document).toMatchObject({ verdict: "valid", time: "virtual" });
-  expect(document.caveats.join().includes("without --time-limit and --runs")).toBe(warns);
 });
 
 test.each(["SIGINT", "SIGTERM", "SIGHUP"] as const)(

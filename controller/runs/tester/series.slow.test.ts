@@ -114,11 +114,16 @@ test("a rare request must succeed in some run, but not in each", async () => {
   const withRare = model.replace('type: "put"', 'type: index === 20 ? "rare" : "put"');
   const sometimes = durable(`if (key === 20 && node.random() < 0.5) ${refuse}`);
   expect(await runs.test(withRare, sometimes)).toMatchObject({ verdict: "valid" });
-  const never = await runs.test(withRare, durable(`if (key === 20) ${refuse}`));
-  expect([never.verdict, JSON.stringify(never.promises)]).toEqual([
-    "unknown",
-    expect.stringContaining("None of 6 requests"),
-  ]);
+  const ignored = `export default (node) => ({ put: () => ({}), get: () => ({ value: true }), rare() {} });`;
+  const never = await runs.test(`${withRare}\nexport const mayWait = ({ type }) => type === "rare";`, ignored);
+  expect([never.verdict, JSON.stringify(never.promises)]).toEqual(["unknown", expect.stringContaining("None of 6 requests")]);
+});
+
+test("with --runs 1, the test still finds a loss that a later restart would repair, and its run replays", async () => {
+  const result = await runs.test(model, resyncing, "--node-count 2 --nemesis all --rate 5 --runs 1");
+  expect(result).toMatchObject({ verdict: "invalid", wrong: { name: "linearizable" } });
+  expect((await runs.run("replay latest")).status).toBe(0);
+  expect(JSON.parse((await runs.run(`run ${join(result.run, "faults.yaml")} --json`)).out).verdict).toBe("invalid");
 });
 
 test("the availability is that of all runs together", async () => {
