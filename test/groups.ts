@@ -42,6 +42,7 @@ export const gate: readonly Group[] = [
       "test/plain-node/killed-process",
       "test/plain-node/files",
       "test/plain-node/overlay",
+      "test/plain-node/permission-model",
       "test/plain-node/timers",
       "test/plain-node/untested-node",
     ),

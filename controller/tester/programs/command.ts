@@ -2,6 +2,8 @@
 
 import { basename } from "node:path";
 import { fileURLToPath } from "node:url";
+import type { FileLayout } from "../../../device/program/protocol/files.ts";
+import { withTestPaths } from "../../../device/program/virtual-time/guard/permissions.cjs";
 import type { RunSettings } from "../plan/settings.ts";
 import { addressVariables, type NodeAddress, simulatedVariables } from "./addresses.ts";
 import { serviceVariables } from "./service-hosts.ts";
@@ -57,6 +59,17 @@ export function inVirtualTime(command: ProgramCommand, run: Pick<RunSettings, "b
 export function inRealTime(command: ProgramCommand): ProgramCommand {
   const variables = { ADRIFT_REAL_TIME: "1", NODE_OPTIONS: optionsWithPreload(command) };
   return { ...command, mayStartDaemons: true, environment: { ...command.environment, ...variables } };
+}
+
+/** The command with access to the paths that the test adds, if it runs under Node's permission model. */
+export function withPermittedPaths(command: ProgramCommand, layout: FileLayout): ProgramCommand {
+  const { NODE_OPTIONS: given = "" } = command.environment;
+  const { args, options } = withTestPaths({ args: command.args, options: given }, command.preload ?? preload, layout);
+  return {
+    ...command,
+    args,
+    environment: { ...command.environment, ...(options !== given && { NODE_OPTIONS: options }) },
+  };
 }
 
 /**

@@ -4,6 +4,7 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import type { Message } from "../../../device/node/message.ts";
 import type { UncheckedLine } from "../../../device/program/protocol/lines.ts";
 import type { BegunTurn } from "../../../sim/nodes/node-host.ts";
+import { UserError } from "../../base/shell.ts";
 import { excerpt } from "./process/line-break.ts";
 
 /** How a process has ended without being asked to, or has failed to. `code` is that of the system call, such as `ENOENT`. */
@@ -105,9 +106,19 @@ export class UnknownPorts extends OutsideWorld {
   }
 }
 
-/** The program's request for real time in a line for the bench; `null` if there is none. */
-export function obstacleIn({ obstacle, usesNetwork, needsGuard }: UncheckedLine): OutsideWorld | null {
+const deniedPackages =
+  "Node's permission model would deny the program its packages, because each node runs in a copy of the project with a link to " +
+  "them. Adrift allows that link if it sees the flags. Give them in the command, or in the script of package.json that npm runs.";
+
+/** The program's request for real time in a line for the bench, or why that would not help; `null` if there is none. */
+export function obstacleIn({
+  obstacle,
+  usesNetwork,
+  needsGuard,
+  lacksPackages,
+}: UncheckedLine): OutsideWorld | UserError | null {
   if (typeof obstacle !== "string") return null;
+  if (lacksPackages === true) return new UserError(deniedPackages);
   return needsGuard === true ? new NeedsGuard(obstacle) : new OutsideWorld(obstacle, usesNetwork === true);
 }
 

@@ -11,8 +11,8 @@ type Notice =
   | { readonly type: "turns"; readonly obstacle?: string; readonly usesNetwork?: true }
   /** The program can stay in virtual time, but only under the kernel's guard. */
   | { readonly type: "turns"; readonly obstacle: string; readonly needsGuard: true }
-  /** The program's version of Node is the obstacle. */
-  | { readonly type: "turns"; readonly obstacle: string; readonly isOfRuntime: true }
+  /** The program's Node is the obstacle. `lacksPackages` if its permission model would deny them in real time too. */
+  | { readonly type: "turns"; readonly obstacle: string; readonly isOfRuntime: true; readonly lacksPackages?: true }
   /** Ends a turn. `wake` is the time of the next one, in ms. `awaits` is set while operations are pending. */
   | { readonly type: "turn"; readonly wake: number | null; readonly awaits?: true | undefined; readonly save?: unknown }
   /** A goroutine is delayed at a place, or that delay is over. */

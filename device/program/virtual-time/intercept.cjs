@@ -91,7 +91,7 @@ function afterSuccess(binding, call, args, then) {
  *
  * @template {keyof Bindings} Name
  * @param {Name} name
- * @returns {Bindings[Name] | null} `null` if Node denies access, as its permission model does.
+ * @returns {Bindings[Name] | null} `null` if this runtime lacks it.
  */
 function nativeBinding(name) {
   try {

@@ -51,7 +51,7 @@ function storeModuleCache() {
     mkdirSync(layout.moduleCache, { recursive: true });
     writeFileSync(missingList, JSON.stringify([...foundFiles]), { flag: "wx" });
   } catch {
-    // Another process was faster, or Node's permission model denies it.
+    // Another process was faster, or the disk is full.
   }
   missingList = null;
 }

@@ -4,10 +4,13 @@
  * node, with `--require`. The folder may import only Node's own modules, because confined programs get a copy of it.
  */
 
+/** @import { FileLayout } from "../protocol/files.ts" */
 /** @import { GuardNote } from "../protocol/guard.ts" */
+/** @import { BenchLine } from "../protocol/lines.ts" */
 /** @import { DenoGlobal } from "./internals.ts" */
-const { appendFileSync, fstatSync, readFileSync, realpathSync } = require("node:fs");
+const { appendFileSync, fstatSync, lstatSync, readFileSync, realpathSync, writeSync } = require("node:fs");
 const { syncBuiltinESMExports } = require("node:module");
+const { join } = require("node:path");
 const { isMainThread } = require("node:worker_threads");
 
 const [, entry = ""] = process.argv;
@@ -24,8 +27,9 @@ const launchers = /node_modules[\\/](?:npm|pnpm|yarn|corepack|tsx|cross-env|dote
 
 if (!isDenied && major < 20) refuseNode();
 
+if (!isDenied && process.permission !== undefined) yieldToPermissions();
 // Worker threads need real time, since loaders such as tsx run in one.
-if (!isDenied && "ADRIFT_REAL_TIME" in process.env) guardOnly();
+else if (!isDenied && "ADRIFT_REAL_TIME" in process.env) guardOnly();
 else if (isMainThread && !isDenied && !isTool()) {
   if (readsFromBench()) install();
   else guardOnly();
@@ -38,6 +42,36 @@ function refuseNode() {
   const { journal } = JSON.parse(process.env["ADRIFT_GUARD"] ?? "{}");
   if (journal !== undefined) appendFileSync(journal, `${JSON.stringify(note)}\n`);
   process.exit(1);
+}
+
+/** The permission model hides Node's bindings, without which no part of the preload works. It may deny all files but this one. */
+function yieldToPermissions() {
+  if ("ADRIFT_REAL_TIME" in process.env || !isMainThread || isTool() || !readsFromBench()) return;
+  const obstacle = "the program runs under Node's permission model, which hides its files and sockets from Adrift";
+  /** @type {BenchLine} */
+  const body = { type: "turns", obstacle, isOfRuntime: true, ...(lacksPackages() && { lacksPackages: true }) };
+  const mark = process.env["ADRIFT_NETWORK"] === "server" ? "\0adrift\0" : "";
+  writeSync(Number(process.env["ADRIFT_OUTPUT"] ?? 1), `${mark}${JSON.stringify({ src: "", dest: "bench", body })}\n`);
+}
+
+/** Whether the project's packages are behind a link, and the flags came from a place that `guard/permissions.cjs` cannot extend. */
+function lacksPackages() {
+  /** @type {Partial<FileLayout>} */
+  const { originals = [] } = JSON.parse(process.env["ADRIFT_FILES"] ?? "{}");
+  return (
+    errorOfLooking("node_modules") === undefined &&
+    originals.some((folder) => errorOfLooking(join(folder, "node_modules")) === "ERR_ACCESS_DENIED")
+  );
+}
+
+/** @type {(path: string) => string | undefined} `process.permission.has` would also report what `--permission-audit` only logs. */
+function errorOfLooking(path) {
+  try {
+    lstatSync(path);
+    return undefined;
+  } catch (error) {
+    return /** @type {NodeJS.ErrnoException} */ (error).code;
+  }
 }
 
 /** Keeps the process from the user's servers and files, and changes nothing else. */

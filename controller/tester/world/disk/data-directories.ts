@@ -9,7 +9,7 @@ import { orElse, removePath } from "../../../base/file-system.ts";
 import { UserError } from "../../../base/shell.ts";
 import { grouped } from "../../../base/words.ts";
 import type { Bypass } from "../../programs/bypass.ts";
-import type { ProgramCommand } from "../../programs/command.ts";
+import { type ProgramCommand, withPermittedPaths } from "../../programs/command.ts";
 import { type Doubt, voiding } from "../../programs/doubt.ts";
 import type { OpenFile } from "../../programs/process/open-resources.ts";
 import { NodeFolder } from "./copies/node-folder.ts";
@@ -88,7 +88,7 @@ export class DataDirectories {
       ADRIFT_FILES: JSON.stringify(layout),
       ...(this.#isWatched && { ADRIFT_WATCHED_DATA: folder.data }),
     };
-    const own = folder.commandOf(command);
+    const own = withPermittedPaths(folder.commandOf(command), layout);
     return { ...own, environment: { ...own.environment, ...variables } };
   }
 

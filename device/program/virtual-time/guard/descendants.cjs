@@ -3,7 +3,9 @@
 
 const { ChildProcess } = require("node:child_process");
 const threads = require("node:worker_threads");
+const { layout } = require("../disk/layout.cjs");
 const { intercept, nativeBinding } = require("../intercept.cjs");
+const { withTestPaths } = require("./permissions.cjs");
 
 /** Taken before the program can change them. */
 const { ADRIFT_GUARD, ADRIFT_FILES, NODE_OPTIONS: ownOptions } = process.env;
@@ -20,11 +22,14 @@ function guardDescendants(preload) {
     const own = { ADRIFT_GUARD, ADRIFT_REAL_TIME: "1", NODE_OPTIONS: `--require ${quoted} ${options}`.trim() };
     return { ...given, ...own, ...(ADRIFT_FILES !== undefined && { ADRIFT_FILES }) };
   };
-  /** @type {(spawn: (options: object) => unknown, args: [{ envPairs?: string[] }]) => unknown} */
+  /** @type {(spawn: (options: object) => unknown, args: [{ args?: string[], envPairs?: string[] }]) => unknown} */
   const spawnGuarded = (spawn, [options]) => {
     const pairs = options.envPairs?.map((pair) => /^(.[^=]*)=(.*)$/s.exec(pair)?.slice(1) ?? [pair, ""]);
     const environment = completed(pairs === undefined ? process.env : Object.fromEntries(pairs));
-    return spawn(Object.assign(options, { envPairs: Object.entries(environment).map((pair) => pair.join("=")) }));
+    const flags = { args: options.args ?? [], options: environment["NODE_OPTIONS"] ?? "" };
+    const { args, options: NODE_OPTIONS } = layout === null ? flags : withTestPaths(flags, preload, layout);
+    const envPairs = Object.entries({ ...environment, NODE_OPTIONS }).map((pair) => pair.join("="));
+    return spawn(Object.assign(options, { envPairs }, options.args && { args }));
   };
   intercept(ChildProcess.prototype, "spawn", spawnGuarded);
   intercept(nativeBinding("spawn_sync") ?? {}, "spawn", spawnGuarded);

@@ -13,7 +13,7 @@ const { rules } = require("./journal.cjs");
 function guardConnections(preload, hasRealSockets) {
   if (rules === null) return;
   guardDescendants(preload);
-  // The permission model hides the handles, and a later version of Node may have others.
+  // A later version of Node may have other handles.
   if (hasRealSockets && rules.kernelGuard !== "on" && nativeBinding("tcp_wrap")?.TCP !== undefined)
     require("./real-sockets.cjs").guardRealSockets(rules);
 }
@@ -22,7 +22,7 @@ function guardConnections(preload, hasRealSockets) {
 function watchForNativeCode(request) {
   if (rules?.kernelGuard !== "on request") return;
   const spawner = nativeBinding("spawn_sync");
-  // Node's permission model hides the sockets too.
+  // A Node that hides this binding may hide the sockets too.
   if (spawner === null) return request();
   /** @type {(original: (...args: unknown[]) => unknown, args: unknown[]) => unknown} */
   const afterRequest = (original, args) => {

@@ -3,7 +3,7 @@
 import { mkdirSync } from "node:fs";
 import { delimiter, join, sep } from "node:path";
 import { namesIn, realPath, removePath } from "../../../../base/file-system.ts";
-import type { ProgramCommand } from "../../../programs/command.ts";
+import { type ProgramCommand, preload } from "../../../programs/command.ts";
 import { type Change, ProjectCopy } from "./project-copy.ts";
 import type { ProjectSnapshot } from "./project-snapshot.ts";
 
@@ -31,7 +31,9 @@ export class NodeFolder {
   commandOf(command: ProgramCommand): ProgramCommand {
     const { data, temporary, project } = this;
     const folder = project.pathOf(realPath(command.folder));
-    const inCopy = this.#mapper(command.folder);
+    const mapped = this.#mapper(command.folder);
+    // Adrift may be installed in the project, and Node's permission model would not follow the copy's link to it.
+    const inCopy = (word: string) => word.split(preload).map(mapped).join(preload);
     const variables = Object.entries(command.environment).map(([name, value]) => [name, value && inCopy(value)]);
     const own = { ADRIFT_DATA: data, PWD: folder, TMPDIR: temporary, TMP: temporary, TEMP: temporary };
     // Otherwise npm would write to the home folder at each start, and the run would need an overlay.
