@@ -134,7 +134,9 @@ function callerFile(skipped) {
   const { prepareStackTrace, stackTraceLimit } = Error;
   /** @type {typeof prepareStackTrace} */
   const keepFrames = (_error, frames) => frames;
-  Object.assign(Error, { prepareStackTrace: keepFrames, stackTraceLimit: 8 });
+  // `--frozen-intrinsics` prevents it.
+  if (!Reflect.set(Error, "stackTraceLimit", 8)) return "";
+  Error.prepareStackTrace = keepFrames;
   const frames = /** @type {NodeJS.CallSite[]} */ (/** @type {unknown} */ (new Error("stack").stack));
   const files = frames.map((frame) => frame.getFileName() ?? "");
   Object.assign(Error, { prepareStackTrace, stackTraceLimit });

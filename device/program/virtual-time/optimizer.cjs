@@ -32,7 +32,7 @@ function delayOptimizer(steps) {
 /** A module gets its budget when it is instantiated. `fetch` compiles its parser last, in one of these two ways. */
 function endWarmUpAtWasm() {
   const { WebAssembly: api } = /** @type {WasmGlobal} */ (globalThis);
-  if (api === undefined) return;
+  if (api === undefined || Object.isFrozen(api)) return;
   intercept(api, "compile", (compile, args) => {
     endWarmUp();
     return compile(...args);
