@@ -12,10 +12,11 @@ const preload = fileURLToPath(new URL("preload.cjs", import.meta.url));
 
 /** Those of the latest program. */
 let caveats: string[] = [];
+let commits: string[] = [];
 
 /** Runs the body of an asynchronous function, in real time if there is no seed. Returns its result, or the obstacle. */
 async function resultOf(source: string, seed?: number, startMs = 0, variables = {}): Promise<unknown> {
-  caveats = [];
+  [caveats, commits] = [[], []];
   const cwd = realpathSync(temporaryFolder());
   const print = `console.log(JSON.stringify({ body: { result: await (async () => { ${source} })() } }));`;
   writeFileSync(join(cwd, "program.mjs"), prelude + print);
@@ -24,7 +25,8 @@ async function resultOf(source: string, seed?: number, startMs = 0, variables = 
   const child = spawn(process.execPath, ["program.mjs"], { cwd, env, stdio: ["pipe", "pipe", "inherit"] });
   onTestFinished(() => void child.kill());
   for await (const line of createInterface({ input: child.stdout })) {
-    const { result, obstacle, caveat, wake = startMs } = JSON.parse(line.replace("\0adrift\0", "")).body;
+    const { result, obstacle, caveat, statement, wake = startMs } = JSON.parse(line.replace("\0adrift\0", "")).body;
+    if (statement !== undefined) commits.push(statement);
     if (caveat !== undefined) {
       caveats.push(caveat);
       continue;
@@ -194,6 +196,21 @@ test("SQLite computes other dates as in real time, and its randomness follows th
   expect(await resultOf(draws, 2)).not.toEqual(first);
 });
 
+test.each([
+  ["its class `Database`", `new Database("a.db")`, ""],
+  ["a URI", `new Database("file:a.db?mode=rwc")`, ""],
+  ["a database in memory that attaches it", `new Database(":memory:")`, "attach 'a.db' as a;"],
+])("a crash can follow each commit to a file that SQLite opens through %s", async (_how, open, attach) => {
+  const source = `const { DatabaseSync, Database = DatabaseSync } = (await import("node:sqlite")).default;
+    await wait(1);
+    const db = ${open};
+    db.exec("${attach} create table ${attach && "a."}bookings (amount)");
+    for (const amount of [-1, 1]) db.prepare("insert into bookings values (?)").run(amount);
+    return "done";`;
+  await resultOf(source, 1, 0, { ADRIFT_WATCHED_DATA: temporaryFolder() });
+  expect(commits.filter((statement) => /^insert/i.test(statement))).toHaveLength(2);
+});
+
 test("a program that distrusts SQLite's schema asks for real time", async () => {
   expect(await resultOf(`${database} db.exec("pragma trusted_schema = off");`, 1)).toContain("trusted_schema");
 });
@@ -344,4 +361,10 @@ test.each([
 test("a server also runs in a Node without WebAssembly", async () => {
   const source = `delete globalThis.WebAssembly; await promisify(setTimeout)(1); return "served";`;
   expect(await resultOf(source, 1, 0, server)).toBe("served");
+});
+
+test("a server also runs with frozen intrinsics", async () => {
+  const NODE_OPTIONS = `--frozen-intrinsics --no-warnings -r ${JSON.stringify(preload)}`;
+  const source = `await wait(5); await files.readFile("program.mjs"); fs.mkdtempSync("a"); return Date.now() - ${startOf2030} < 20;`;
+  expect(await resultOf(source, 1, 0, { ...server, NODE_OPTIONS })).toBe(true);
 });

@@ -21,7 +21,7 @@ const waysToRun = ["run", "get", "all", "iterate"];
 /** Stands for a value in a template. */
 const gap = "?\uffff";
 
-/** @type {WeakMap<object, DatabaseFile>} By connection. One in memory has none. */
+/** @type {WeakMap<object, DatabaseFile>} By connection. One in memory has none, until it attaches a database. */
 const files = new WeakMap();
 /** @type {WeakMap<object, Statement>} */
 const prepared = new WeakMap();
@@ -48,7 +48,7 @@ function followStatements(library, onCommit) {
   }
   intercept(prototype, "exec", (exec, args, connection) => {
     const [sql] = args;
-    const file = files.get(connection);
+    const file = fileOf(connection, sql);
     const isFollowed = file !== undefined && (onCommit !== null || file.outside !== null);
     if (typeof sql !== "string" || !isFollowed) return exec(...args);
     const run = (/** @type {string} */ part) => follow(statementOf(connection, part), () => exec(part), onCommit);
@@ -96,9 +96,16 @@ function open({ Database, opensReadOnly }, args, newTarget) {
   return connection;
 }
 
+/** @type {(connection: SqliteConnection, sql: unknown) => DatabaseFile | undefined} `sql` is about to run. */
+function fileOf(connection, sql) {
+  if (!files.has(connection) && /\battach\b/i.test(String(sql)))
+    files.set(connection, { connection, name: "an attached database", outside: null, uncommitted: null });
+  return files.get(connection);
+}
+
 /** @type {(connection: SqliteConnection, sql: unknown) => Statement | undefined} */
 function statementOf(connection, sql) {
-  const file = files.get(connection);
+  const file = fileOf(connection, sql);
   if (file === undefined || typeof sql !== "string") return undefined;
   return { file, write: mayWrite(sql) ? summaryOf(sql) : null, rollsBack: /^\s*rollback\b/i.test(sql) };
 }
