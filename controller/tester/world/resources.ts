@@ -24,7 +24,7 @@ const looksPerWrite = 50;
 const full = { bytes: 64 << 10, inodes: 1 } as const;
 /** With less, a program may fill the disk and remove its file again between two looks. */
 const scarce = { bytes: 32 << 20, inodes: 256, openFiles: 1_024 } as const;
-/** With more, a log line about a full disk is about another disk, or a quota. */
+/** With more, a log line about a full disk is about another disk. */
 const roomyBytes = 1 << 30;
 
 const noSpace = /ENOSPC|no space left on device|disk is full/i;
@@ -80,7 +80,12 @@ export class ResourceWatch {
   noteLine(line: string): void {
     const [fromUs] = this.#writtenUs;
     if (noSpace.test(line)) this.look();
-    if (noQuota.test(line) || (noSpace.test(line) && this.#leastBytes < roomyBytes)) this.#noteFull(fromUs);
+    if (noSpace.test(line) && this.#leastBytes < roomyBytes) this.#noteFull(fromUs);
+    // Nothing confirms this line, and a service may have quotas of its own. So the run goes on.
+    if (noQuota.test(line)) {
+      const reason = `A node has logged an exceeded quota, which may be that of TMPDIR (${tmpdir()}). ${spaceAdvice}`;
+      this.#doubts.limited ??= { reason, causes: "wrong answers", fromUs };
+    }
     if (noProcess.test(line)) this.#noteLimit(fromUs);
   }
 
