@@ -65,6 +65,9 @@ const usersOfMathRandom = [
   "controller/cli/tester/test.system.test.ts",
   "controller/course/judge/judge.system.test.ts",
   "controller/tester/boards/boards.system.test.ts",
+  "controller/tester/programs/modules/function-file.test.ts",
+  "controller/tester/programs/modules/in-process.test.ts",
+  "device/program/virtual-time/preload.system.test.ts",
   "test/lint/purity.test.ts",
   // It chooses when to kill a real process, which no seed can repeat.
   "device/board/disk/kill.system.test.ts",

@@ -28,6 +28,8 @@ function readAndCheckPurity(file: string): Source {
 function missingPart({ target, names }: Import): string | null {
   const exports = sources.get(target)?.exports;
   if (exports === undefined) return existsSync(target) ? null : "That file does not exist.";
+  // Only the exports of ES modules are parsed. The compiler checks those of CommonJS.
+  if (target.endsWith(".cjs")) return null;
   const missing = exports.includes("*") ? [] : names.filter((name) => !exports.includes(name));
   return missing.length === 0 ? null : `It does not export ${missing.join(", ")}.`;
 }
