@@ -15,8 +15,9 @@ export class Lacks {
 
   /** @param atUs No later than the request, in the run's time. */
   add(lack: string, isGuess: boolean, atUs: number): void {
-    const { names } = this.#byIsGuess.getOrInsert(isGuess, { names: new Set(), fromUs: atUs });
-    if (names.size < namedMax) names.add(lack);
+    const group = this.#byIsGuess.get(isGuess) ?? { names: new Set<string>(), fromUs: atUs };
+    if (group.names.size < namedMax) group.names.add(lack);
+    this.#byIsGuess.set(isGuess, group);
   }
 
   /** A guess voids no run, since a client may only have tried that request, and works without it. */
