@@ -25,6 +25,16 @@ const programs = {
         response.writeHead(204).end();
       }).listen(process.env.PORT);`,
   }),
+  process: (deed: string) => ({
+    model: modelOf('{ type: "get", path: "/items/" + index }'),
+    command: "-- node program.mjs",
+    source: `import { createInterface } from "node:readline";
+      for await (const line of createInterface({ input: process.stdin })) {
+        const { src, dest, body } = JSON.parse(line);
+        if (body.path === "/items/3") { ${deed} }
+        console.log(JSON.stringify({ src: dest, dest: src, body: { type: body.type + "_ok", in_reply_to: body.msg_id } }));
+      }`,
+  }),
   function: (deed: string) => ({
     model: modelOf('{ type: "get", path: "/items/" + index }'),
     command: "program.mjs",
@@ -57,7 +67,7 @@ describe("given a request that ends the program", () => {
     ["server", "loops", inTurn, "for (;;);", /does not finish its work: /],
     ["server", "fills its heap", inTurn, "for (const all = []; ; ) all.push(Array(1e5).fill(url));", /heap ran full/],
     ["function", "throws", inTurn, 'throw new Error("no")', /threw an error/],
-    ["function", "throws in real time", `${inTurn} --real`, 'throw new Error("no")', /ended by itself|threw an error/],
+    ["process", "exits in real time", `${inTurn} --real`, "process.exit(3)", /exit status 3/],
   ] as const)("when a %s %s, then every output names that request", async (kind, _what, options, deed, problem) => {
     const { terminal, report, document, history } = await testOf(programs[kind](deed), options);
     for (const text of [terminal, report]) expect(text).toMatch(/n0 was working on “[^”]*\/items\/3[^”]*” from c\d+\./);
