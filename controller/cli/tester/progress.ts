@@ -23,7 +23,7 @@ export function showProgress(stream: Stream, name: string, plan: TestPlan): Test
       const run = `run ${place.run} of ${place.of}`;
       const time = finishingUs > 0 ? `waiting for recovery and final reads, ${whole(finishingUs)}` : whole(doneUs);
       if (plan.stage !== undefined) bar.show(place.run / place.of, run);
-      else bar.show(doneUs / plan.settings.durationUs, plan.runs > 1 ? `${run}, ${time}` : time);
+      else bar.show(Math.min(1, doneUs / plan.settings.durationUs), place.of > 1 ? `${run}, ${time}` : time);
     },
     onSeries: ({ runs, of, faults, virtualUs }) =>
       bar.show(runs / of, `${runs} of ${of} runs, ${count(faults, "fault")}, ${whole(virtualUs)} of virtual time`),

@@ -6,11 +6,12 @@
  */
 
 import { findHub } from "../plan/faults/hub.ts";
-import { type NodeFaultKind, restartingKinds } from "../plan/faults/kinds.ts";
+import { backingFaultKinds, type NodeFaultKind, restartingKinds } from "../plan/faults/kinds.ts";
 import { firstCalm } from "../plan/faults/scene-order.ts";
 import type { TestSettings } from "../plan/settings.ts";
 import type { Draw } from "../plan/swarm.ts";
 import type { RecordedRun } from "../run/result.ts";
+import { reachedFaults } from "../verdict/fault-reach.ts";
 import { applicableKinds, kindsTried } from "../verdict/faults.ts";
 
 /** The time for one fault and the recovery from it, in intervals. */
@@ -41,9 +42,10 @@ export class FurtherRuns {
   note(run: RecordedRun): void {
     const before = this.#unseen ?? applicableKinds(this.#settings, run);
     const restarts = run.faults.filter(({ kind }) => isRestart(kind));
-    const seen = kindsTried({
-      faults: restarts.length === 0 ? run.faults : restarts.filter((each) => hasWitness(each, run)),
-    });
+    // A store's faults always apply, so one that has missed all traffic is tried again.
+    const reached = kindsTried({ faults: reachedFaults(run) });
+    const faults = run.faults.filter(({ kind }) => reached.has(kind) || !backingFaultKinds.some((each) => each === kind));
+    const seen = kindsTried({ faults: restarts.length === 0 ? faults : restarts.filter((each) => hasSurvivor(each, run)) });
     this.#unseen = before.filter((kind) => !seen.has(kind));
     const isNew = this.#unseen.length < before.length || (restarts.length === 0 && !this.#hasRunWithoutRestart);
     if (this.#hasDrawn && !isNew) this.#fruitless += 1;
@@ -74,7 +76,7 @@ function isRestart(kind: string): boolean {
 }
 
 /** Whether another node has run from this restart to the end, and so still shows what it has done to the others. */
-function hasWitness({ fromUs }: RecordedRun["faults"][number], { nodes, events }: RecordedRun): boolean {
+function hasSurvivor({ fromUs }: RecordedRun["faults"][number], { nodes, events }: RecordedRun): boolean {
   const restarted = new Set(
     events.flatMap((event) => (event.kind === "starts" && event.atUs >= fromUs ? event.node : [])),
   );

@@ -109,11 +109,13 @@ export class Shrinker {
 export function kindOfFailure({ result, judged }: VariantRun): string | null {
   const wrong = judged.promises.find(({ verdict }) => verdict === "invalid");
   if (wrong === undefined) return null;
-  const phase = result.calls.some(({ isFinal }) => isFinal) ? "ending" : "load";
-  const hasProbed = result.recovery?.ofModel?.hasProbed === true;
-  // Names, numbers and quoted messages differ between runs.
-  const words = wrong.name === "program" ? `${phase} ${result.failure?.message.replaceAll(/\{.*|\S*\d\S*/gs, "")}` : "";
-  return `${wrong.name} ${hasProbed} ${wrong.name === hangPromise ? wrong.calls[0]?.request.type : words}`;
+  if (result.failure !== null) {
+    const phase = result.calls.some(({ isFinal }) => isFinal) ? "ending" : "load";
+    // Names, numbers and quoted messages differ between runs.
+    return `${phase}: ${result.failure.message.replaceAll(/\{.*|\S*\d\S*/gs, "")}`;
+  }
+  const phase = result.recovery?.ofModel?.hasProbed === true ? "probes" : "load";
+  return `${phase}: ${wrong.name} ${wrong.name === hangPromise ? wrong.calls[0]?.request.type : ""}`;
 }
 
 function shownCalls({ promises }: JudgedRun) {
