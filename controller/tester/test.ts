@@ -126,7 +126,7 @@ async function runInVirtualTime(
   const { refused, stop } = guards.close();
   if (stop !== undefined) return withoutRecords(plan.demands, plan.firstSeed, { doubts: [stop] });
   if (found instanceof NodeFailure) {
-    const doubts = [refusalDoubt(refused, plan.settings.backing, false) ?? [], shortages].flat();
+    const doubts = [refusalDoubt(refused, plan.settings.backing) ?? [], shortages].flat();
     return withoutRecords(plan.demands, plan.firstSeed, { failure: found.toProgramFailure(), refused, doubts });
   }
   if (typeof found !== "boolean") throw found;

@@ -115,7 +115,7 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
       /TypeError: Cannot read.*server\.mjs:\d+/,
       /c\d+ → n0 \w+ \/counters\/\d [^→]*n0 fails\.$/,
     ],
-    ["hang", "", "n0 answered", /nothing in 6\d/, /waiting for the lock.*gives up.*n0 has not answered\.$/],
+    ["hang", "", "n0 answered", /nothing in 18\d/, /waiting for the lock.*gives up.*n0 has not answered\.$/],
     ["no-recovery", "--nemesis crash", "n0 answered", /503 .*the lock file exists/, /200.*is killed.*restarted.*503/],
   ])("given the bug %s, then it shows what happened, and the steps to it", async (bug, options, title, got, steps) => {
     await run(bug, `--node-count 1 --time-limit 6 ${options}`);

@@ -74,7 +74,7 @@ test("an error without a fault is invalid, and the advice declares it as a refus
     'if (process.env.ADRIFT_NODE === "n1" && keys.add(request.url).size > 2) return response.writeHead(503).end();\nconst key =',
   );
   const writes = model.replace(/export const finalReads.*/, "");
-  const verdictWith = async (exported: string, nodes = "") => {
+  const verdictWith = (exported: string, nodes = "") => {
     write("writes.mjs", `${writes}${nodes}\n${exported}`);
     return testServer(follower, "--model writes.mjs --node-count 2");
   };
@@ -83,7 +83,10 @@ test("an error without a fault is invalid, and the advice declares it as a refus
   const declaration = reason.slice(reason.indexOf("export const outcomeOf"));
   expect((await verdictWith(declaration)).verdict).toBe("valid");
   const alone = await verdictWith(declaration, 'export const nodesWithClients = ["n1"];');
-  expect([alone.verdict, JSON.stringify(alone.promises)]).toEqual(["invalid", expect.stringContaining("No node served")]);
+  expect([alone.verdict, JSON.stringify(alone.promises)]).toEqual([
+    "invalid",
+    expect.stringContaining("No node served"),
+  ]);
 });
 
 test("an error after the client's timeout counts too, but a late success does not", async () => {

@@ -116,7 +116,10 @@ test("a rare request must succeed in some run, but not in each", async () => {
   expect(await runs.test(withRare, sometimes)).toMatchObject({ verdict: "valid" });
   const ignored = `export default (node) => ({ put: () => ({}), get: () => ({ value: true }), rare() {} });`;
   const never = await runs.test(`${withRare}\nexport const mayWait = ({ type }) => type === "rare";`, ignored);
-  expect([never.verdict, JSON.stringify(never.promises)]).toEqual(["unknown", expect.stringContaining("None of 6 requests")]);
+  expect([never.verdict, JSON.stringify(never.promises)]).toEqual([
+    "unknown",
+    expect.stringContaining("None of 6 requests"),
+  ]);
 });
 
 test("with --runs 1, the test still finds a loss that a later restart would repair, and its run replays", async () => {

@@ -147,12 +147,11 @@ export async function executeRun(
   if (mayNeedPorts && mayIgnorePort(result.openedPorts ?? [])) throw new UnknownPorts();
   const interrupted = result.interrupted && (resources?.isExhausted !== true || tools.watcher.isInterrupted());
   const recorded = { ...result, interrupted, refused, writtenFiles: written, outsideChanges, logLines: log.lines };
-  const hasOwnData = settings.backing === undefined && result.events.filter(({ kind }) => kind === "starts").length > 1;
   return withDoubts(
     { ...recorded, bypasses: [...ofRun, ...bypasses] },
     stop,
     ...doubts,
-    refusalDoubt(refused, settings.backing, hasOwnData),
+    refusalDoubt(refused, settings.backing),
   );
 }
 

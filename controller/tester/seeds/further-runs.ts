@@ -44,8 +44,12 @@ export class FurtherRuns {
     const restarts = run.faults.filter(({ kind }) => isRestart(kind));
     // A store's faults always apply, so one that has missed all traffic is tried again.
     const reached = kindsTried({ faults: reachedFaults(run) });
-    const faults = run.faults.filter(({ kind }) => reached.has(kind) || !backingFaultKinds.some((each) => each === kind));
-    const seen = kindsTried({ faults: restarts.length === 0 ? faults : restarts.filter((each) => hasSurvivor(each, run)) });
+    const faults = run.faults.filter(
+      ({ kind }) => reached.has(kind) || !backingFaultKinds.some((each) => each === kind),
+    );
+    const seen = kindsTried({
+      faults: restarts.length === 0 ? faults : restarts.filter((each) => hasSurvivor(each, run)),
+    });
     this.#unseen = before.filter((kind) => !seen.has(kind));
     const isNew = this.#unseen.length < before.length || (restarts.length === 0 && !this.#hasRunWithoutRestart);
     if (this.#hasDrawn && !isNew) this.#fruitless += 1;

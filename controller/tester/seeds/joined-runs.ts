@@ -64,7 +64,7 @@ export function joinRuns(last: RunDigest, digests: readonly RunDigest[]): Joined
     idleFaults: results.flatMap(({ idleFaults = [] }) => idleFaults),
     bypasses: results.flatMap(({ bypasses = [] }) => bypasses),
     remarks: [...new Set(results.flatMap(({ remarks = [] }) => remarks))],
-    doubts: digests.flatMap(({ result }) => result.doubts ?? []),
+    doubts: results.flatMap(({ doubts = [] }) => doubts),
     refused: [...new Set(digests.flatMap(({ result }) => result.refused ?? []))],
     unsentRequests: results.reduce((sum, { unsentRequests }) => sum + unsentRequests, 0),
     recovery: slowestRecovery(results.flatMap(({ recovery }) => recovery ?? [])),
@@ -123,11 +123,12 @@ function shifted(result: RecordedRun, byUs: number): RecordedRun {
     fromUs: period.fromUs + byUs,
     toUs: period.toUs + byUs,
   });
-  const { calls, faults, stalls = [], touches = [] } = result;
+  const { calls, faults, doubts = [], stalls = [], touches = [] } = result;
   return {
     ...result,
     calls: calls.map(shift),
     faults: faults.map(shiftPeriod),
+    doubts: doubts.map((doubt) => ({ ...doubt, fromUs: (doubt.fromUs ?? 0) + byUs })),
     stalls: stalls.map(shiftPeriod),
     touches: touches.map((touch) => ({ ...touch, atUs: touch.atUs + byUs })),
   };

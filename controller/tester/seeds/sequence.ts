@@ -78,7 +78,7 @@ async function complete(
   const joined = joinRuns(stored, digests);
   const judged = judgeSeries(last.judged, joined, digests, demands);
   const unseen = further?.unseen ?? [];
-  const reason = 
+  const reason =
     `No run has had ${listed(unseen)} reach the program, and then looked at the data before a restart. ` +
     "Raise --time-limit or --rate, or name only the other kinds in --nemesis.";
   const promises = [...judged.promises, { name: "faults", verdict: "unknown", reason, calls: [] } as const];

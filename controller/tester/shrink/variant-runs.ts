@@ -62,9 +62,7 @@ async function shrinkWithShortWaits(failed: VariantRun, parts: ShrinkParts): Pro
 /** Runs a variant for the search of another process. */
 export async function screenVariant({ variant, recoveryMs }: Trial, parts: VariantParts): Promise<Outcome | null> {
   const run = await runVariant(variant, { ...parts, settings: withRecovery(parts.settings, recoveryMs) });
-  return run === null || run.result.interrupted
-    ? null
-    : { kind: kindOfFailure(run), weight: weightOf(run.result) };
+  return run === null || run.result.interrupted ? null : { kind: kindOfFailure(run), weight: weightOf(run.result) };
 }
 
 /** @param recoveryMs Replaces that of the model file. */

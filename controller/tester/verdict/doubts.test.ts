@@ -31,10 +31,10 @@ describe("a doubt excuses only what it can have caused", () => {
     expect(excusedBy({ doubts: [voiding("Full.")] })).toEqual(all);
   });
 
-  test("a refused connection, a wrong answer only if the program may have kept its data in memory instead", () => {
-    const refused = (hasOwnData) => ({ doubts: [refusalDoubt(["stats.example:443"], undefined, hasOwnData)] });
-    expect(excusedBy(refused(false))).toEqual(["exit", "silence", "errors", "outage"]);
-    expect(excusedBy(refused(true))).toEqual(all);
+  test("a refused connection, a wrong answer only if the command names no store", () => {
+    const refused = (backing) => ({ doubts: [refusalDoubt(["stats.example:443"], backing)] });
+    expect(excusedBy(refused({ builtIn: ["redis"], outside: [] }))).toEqual(["exit", "silence", "errors", "outage"]);
+    expect(excusedBy(refused(undefined))).toEqual(all);
   });
 
   test("stalls, no outage that goes on between them", () => {

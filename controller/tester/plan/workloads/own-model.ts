@@ -49,8 +49,8 @@ export const modelProtocol = {
 
 /** The rehearsal ends at the first of these limits, since it keeps its requests. */
 const rehearsal = { requests: 100, textBytes: 4 << 20 } as const;
-/** How often the generator is asked for one probe. Only one of these requests is sent. */
-const candidatesMax = 200;
+/** How often the generator is asked for one probe, and within one time limit. Only one of these requests is sent. */
+const candidateLimits = { total: 200, batch: 20 } as const;
 
 /** The workload of a model file. */
 export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
@@ -170,12 +170,19 @@ function startRequests(file: ModelFile, run: RunUserCode, random: Random, http?:
     return request;
   };
   const allReads = () => run("finalReads", () => callTwice("finalReads", () => readsOf(finalReads(calls), check)));
+  // The batches double, since most searches end at once, and each call of user code starts a watchdog.
   function* candidates(client: number): Iterable<Body> {
-    for (let attempt = 0; attempt < candidatesMax; attempt += 1)
-      yield make(`probe ${requests.length} ${attempt}`, () => ({ index: requests.length, client, calls }));
+    const contextOf = () => ({ index: requests.length, client, calls });
+    for (let made = 0; made < candidateLimits.total;) {
+      const length = Math.min(made + 1, candidateLimits.batch);
+      yield* run("generate", () =>
+        Array.from({ length }, (_, at) => make(`probe ${requests.length} ${made + at}`, contextOf)),
+      );
+      made += length;
+    }
   }
   const ending: EndDecisions = {
-    nextLike: (client, example) => take(run("generate", () => mostLike(example, candidates(client)))),
+    nextLike: (client, example) => take(mostLike(example, candidates(client))),
     readAgain: (changes) => {
       const all = allReads();
       laterReads = run("check", () => readsAbout(model, changes, all));

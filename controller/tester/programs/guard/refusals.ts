@@ -9,19 +9,13 @@ import { serviceAt } from "../service-hosts.ts";
 const addressesShownMax = 4;
 
 /**
- * Without its server, a correct program may end or return errors. Wrong answers need more: it must have fallen back on its memory
- * for lack of a store, and another process must lack that data.
- *
- * @param hasOwnData Whether the command names no store, and the run had several processes.
+ * Without its server, a correct program may end or return errors. If the command names no store, that server may be the one with
+ * the data, and the program may have fallen back on its memory. Otherwise a wrong answer counts, as it does during a partition.
  */
-export function refusalDoubt(
-  refused: readonly string[],
-  backing: Backing | undefined,
-  hasOwnData: boolean,
-): Doubt | null {
+export function refusalDoubt(refused: readonly string[], backing: Backing | undefined): Doubt | null {
   if (refused.length === 0) return null;
   const reason = `The cause may be that the nodes could not reach ${unnamed(refused)}. ${waysOn(refused, backing)}`;
-  return { reason, causes: hasOwnData ? "wrong answers" : "outages" };
+  return { reason, causes: backing === undefined ? "wrong answers" : "outages" };
 }
 
 /** Names the refused addresses, unless a promise does. */
