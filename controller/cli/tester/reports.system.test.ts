@@ -66,6 +66,7 @@ describe("given a request that ends the program", () => {
     ["server", "exits in real time", `${inTurn} --real`, "process.exit(0)", /ended by itself/],
     ["server", "loops", inTurn, "for (;;);", /does not finish its work: /],
     ["server", "fills its heap", inTurn, "for (const all = []; ; ) all.push(Array(1e5).fill(url));", /heap ran full/],
+    ["function", "loops", inTurn, "for (;;);", /does not finish its work/],
     ["function", "throws", inTurn, 'throw new Error("no")', /threw an error/],
     ["process", "exits in real time", `${inTurn} --real`, "process.exit(3)", /exit status 3/],
   ] as const)("when a %s %s, then every output names that request", async (kind, _what, options, deed, problem) => {
@@ -77,6 +78,7 @@ describe("given a request that ends the program", () => {
       requests: [{ request: { path: "/items/3" }, outcome: "info" }],
     });
     expect(history).toContain("/items/3");
+    expect(document.verdict).toBe("invalid");
   });
 
   test("when the server has answered it before, then it is named as the last message", async () => {

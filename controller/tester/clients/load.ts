@@ -50,8 +50,6 @@ export class Load {
   readonly calls: Call[] = [];
   /** Whether the final requests have ended, and with them the wait for a request that hangs. */
   isOver = false;
-  /** True while the workload makes a request. It stays true if a guard interrupts that. */
-  isGenerating = false;
   /** The requests that were still due at the time limit; 0 before it. */
   unsent = 0;
   /** How many requests have succeeded at each node, without the final ones. */
@@ -218,9 +216,7 @@ export class Load {
     this.#sent.push({ atUs: world.nowUs, client: index, draw: draw ?? this.#sent.length });
     this.#indexes.set(name, index);
     client.isBusy = true;
-    this.isGenerating = true;
     const question = { client: name, node, body: requests.next(index, draw), timeoutUs: this.patienceUs };
-    this.isGenerating = false;
     liars.noteRequest(question.body);
     clients.ask(question, false, (call) => {
       this.calls.push(call);

@@ -18,6 +18,8 @@ export type FailureFacts = {
   /** Missing unless one node has failed. */
   readonly node?: string;
   readonly ending?: Ending;
+  /** Set if a node has used up its CPU time in one turn after its start. */
+  readonly isSpin?: true;
   /** The message without its last sentences, for a report that has the details itself. */
   readonly summary?: string;
 };
@@ -57,13 +59,13 @@ export class Runaway extends NodeFailure {
 
 /** The failure of a node that does not end a turn. */
 export class EndlessTurn extends Runaway {
-  /** @param sign What it does instead, as in "it has computed for 10 s". */
-  constructor({ node, message, isFirst }: BegunTurn, sign: string) {
+  /** @param sign What it does instead, as in "it has computed for 10 s". @param isSpin See `FailureFacts`. */
+  constructor({ node, message, isFirst }: BegunTurn, sign: string, isSpin = false) {
     // A turn without a message may be for a timer, or continue the work on an earlier request. The report names those.
     const cause =
       message === null || message.src === "bench" ? "" : ` on the message ${excerpt(stringifyExact(message))}`;
     const text = `${node} does not finish ${isFirst ? "its start" : `its work${cause}`}: ${sign}. Is there an endless loop?`;
-    super(text, [], { node, ending: { kind: "endless" } });
+    super(text, [], { node, ending: { kind: "endless" }, ...(isSpin && !isFirst && { isSpin }) });
   }
 }
 

@@ -27,6 +27,8 @@ const shortWaitUs = 100;
 /** The virtual time between two checks of the run by the driver. */
 const sliceUs = 20_000;
 const guardedSliceUs = 200_000;
+/** A turn that has lasted this long at the guard's limit has used that up almost alone. */
+const spinMsMin = 9_000;
 /** In virtual time, a run may take this many times as long as it lasts, or `usMin` if that is more. */
 const slowness = { factorMax: 50, usMin: 30_000_000 } as const;
 
@@ -237,9 +239,10 @@ export function runGuarded(guard: Guard, run: Run, advance: () => void): boolean
   } catch (error) {
     if (!(error instanceof Interrupted)) throw error;
     if (error.excess === null) return false;
-    if (run.load.isGenerating && run.load.script !== undefined) {
-      throw new Abandoned(`The run was stopped in the model file's generate, after it had ${error.excess}.`);
-    }
-    throw new EndlessTurn(run.turn, `the program has ${error.excess}`);
+    if (run.isInModel)
+      throw new Abandoned(`The run was stopped in generate or step of the model file, after it had ${error.excess}.`);
+    // The guard limits many turns together.
+    const isSpin = performance.now() - run.turnSinceMs > spinMsMin;
+    throw new EndlessTurn(run.turn, `the program has ${error.excess}`, isSpin);
   }
 }

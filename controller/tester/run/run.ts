@@ -56,6 +56,8 @@ export class Run {
   beganAtUs: number | null = null;
   /** The latest turn that has begun. */
   turn: BegunTurn = { node: "", isFirst: true, message: null };
+  /** When it began, by `performance.now`. */
+  turnSinceMs = 0;
 
   readonly #settings: RunSettings;
   readonly #traffic: Traffic;
@@ -97,6 +99,7 @@ export class Run {
       witness: settings.witness,
       onTurn: (turn) => {
         this.turn = turn;
+        this.turnSinceMs = performance.now();
         if (turn.isFirst) this.#noteStart(turn.node);
         if (!isRealTime) this.#flood.noteTurn(turn);
       },
@@ -177,6 +180,11 @@ export class Run {
     const planned = [...this.#faults.past, ...(this.#director?.faults ?? [])];
     const { faults: stops } = this.disks;
     return stops.length === 0 ? planned : [...planned, ...stops].sort((one, other) => one.fromUs - other.fromUs);
+  }
+
+  /** See `Workload.isRunning`. */
+  get isInModel(): boolean {
+    return this.#settings.workload.isRunning?.() === true;
   }
 
   /** For a turn that begins now. Only a stage lets a program lag. */

@@ -15,8 +15,9 @@ const takenPort = /address already in use/i;
 export function lateDoubts(run: RecordedRun, workload: Workload, judge: Judge): readonly Doubt[] {
   const { failure, isVirtualTime } = run;
   if (failure === null) return wrongPortDoubts(run, judge);
-  // The limits are among the rules of a built-in workload, whose work is known. A user's service may need more.
-  if (failure.isOverLimit === true && workload.isUserDefined === true) {
+  // The limits are among the rules of a built-in workload, whose work is known. A user's service may need more, but not spin.
+  const hasSpun = failure.isSpin === true && run.beganAtUs !== null;
+  if (failure.isOverLimit === true && workload.isUserDefined === true && !hasSpun) {
     const reason = "That is a limit of Adrift, which a correct service may also exceed, so the run has no verdict.";
     return [{ reason, causes: "outages" }];
   }

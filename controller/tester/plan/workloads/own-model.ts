@@ -53,13 +53,21 @@ const rehearsal = { requests: 100, textBytes: 4 << 20 } as const;
 const candidateLimits = { total: 200, batch: 20 } as const;
 
 /** The workload of a model file. */
-export function modelWorkload(file: ModelFile, run: RunUserCode): Workload {
+export function modelWorkload(file: ModelFile, runUserCode: RunUserCode): Workload {
+  let isRunning = false;
+  const run: RunUserCode = (task, work) => {
+    isRunning = true;
+    const result = runUserCode(task, work);
+    isRunning = false;
+    return result;
+  };
   // The end of a run asks about the same requests many times, and each call of user code starts a watchdog.
   const waits = new Map<string, boolean>();
   const http = httpOutcomesOf(file, run);
   return {
     ...modelProtocol,
     demands: file.demands,
+    isRunning: () => isRunning,
     http,
     nodesWithClients: clientChoiceOf(file, run),
     readinessRequest: file.http?.readinessRequest,

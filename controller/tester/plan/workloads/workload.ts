@@ -35,6 +35,8 @@ export type Workload = {
   readonly mayWait?: (request: Body) => boolean;
   /** Set for a model file. */
   readonly demands?: EndDemands;
+  /** For a model file: whether its code runs. It stays true if a guard interrupts that. */
+  readonly isRunning?: () => boolean;
   /** Creates the request generator for a run. */
   readonly start: (random: Random, settings: WorkloadSettings) => Requests;
   /** Types of requests that complete the operation before them, and so do not count as operations. */

@@ -2,7 +2,7 @@
 
 import { listed } from "../../../base/words.ts";
 import type { Judged } from "../../../check/workloads/calls.ts";
-import type { Backing } from "../../../experiment/programs/backing.ts";
+import { type Backing, hasBackingLinks } from "../../../experiment/programs/backing.ts";
 import type { Doubt } from "../doubt.ts";
 import { serviceAt } from "../service-hosts.ts";
 
@@ -15,7 +15,7 @@ const addressesShownMax = 4;
 export function refusalDoubt(refused: readonly string[], backing: Backing | undefined): Doubt | null {
   if (refused.length === 0) return null;
   const reason = `The cause may be that the nodes could not reach ${unnamed(refused)}. ${waysOn(refused, backing)}`;
-  return { reason, causes: backing === undefined ? "wrong answers" : "outages" };
+  return { reason, causes: hasBackingLinks(backing) ? "outages" : "wrong answers" };
 }
 
 /** Names the refused addresses, unless a promise does. */

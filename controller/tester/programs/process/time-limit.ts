@@ -71,5 +71,5 @@ export function lateServer(node: string, overrun: Overrun): Runaway {
 export function lateTurn(turn: BegunTurn, { activity, seconds }: Overrun): Runaway {
   const sign =
     activity === "computing" ? `it has computed for ${seconds} s` : `it has sent bench no "turn" for ${seconds} s`;
-  return new EndlessTurn(turn, sign);
+  return new EndlessTurn(turn, sign, activity === "computing");
 }
