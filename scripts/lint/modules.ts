@@ -136,7 +136,7 @@ export const layers: Rules = {
   "controller/tester/clients": inTester("plan", "programs", "world"),
   "controller/tester/run": inTester("plan", "programs", "world", "clients"),
   "controller/tester/verdict": inTester("plan", "programs", "world", "clients", "run"),
-  "controller/tester/shrink": inTester("plan", "programs", "clients", "run", "verdict"),
+  "controller/tester/shrink": inTester("plan", "programs", "run", "verdict"),
   "controller/tester/report": inTester("plan", "programs", "world", "clients", "run", "verdict", "shrink"),
   "controller/tester/boards": inTester("plan", "programs", "world", "clients", "run"),
   "controller/tester/stages": inTester("plan", "programs", "world", "clients", "run", "verdict", "report"),

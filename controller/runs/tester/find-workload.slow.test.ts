@@ -30,7 +30,12 @@ function runTest(modelText: string, program = durable, options = "--json") {
 describe("given a correct service under all faults", () => {
   test("then it is valid, and repeats", async () => {
     const { out } = await runTest(model + generate + finalReads, durable, "--nemesis all --json");
-    expect(JSON.parse(out)).toMatchObject({ verdict: "valid", difference: null, evidence: { finalReads: { ok: 2 } } });
+    expect(JSON.parse(out)).toMatchObject({
+      verdict: "valid",
+      difference: null,
+      runs: 2,
+      evidence: { finalReads: { ok: 4 } },
+    });
     expect(out).not.toContain("extra fields");
   });
 

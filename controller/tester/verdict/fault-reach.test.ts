@@ -23,18 +23,22 @@ test.each([
   ["power-cut", "unfollowed files", "--bench local"],
   ["power-cut", "outside files", "ADRIFT_DATA"],
 ])("a named %s that a program escapes by %s leaves the verdict open, and advises %s", (kind, way, advice) => {
-  const judged = judgeFaults({ faults: [kind] }, resultWith([kind], [way]));
+  const judged = judgeFaults({ workload: {}, faults: [kind] }, resultWith([kind], [way]));
   expect(judged).toMatchObject([{ verdict: "unknown", reason: expect.stringContaining(advice) }]);
 });
 
 test("the faults of an experiment count as named", () => {
-  expect(judgeFaults({ faults: [] }, resultWith(["split"], ["sockets"]))).toMatchObject([{ verdict: "unknown" }]);
-  expect(judgeFaults({ faults: [] }, resultWith(["disk-stall"], ["files"]))).toMatchObject([{ verdict: "unknown" }]);
+  expect(judgeFaults({ workload: {}, faults: [] }, resultWith(["split"], ["sockets"]))).toMatchObject([
+    { verdict: "unknown" },
+  ]);
+  expect(judgeFaults({ workload: {}, faults: [] }, resultWith(["disk-stall"], ["files"]))).toMatchObject([
+    { verdict: "unknown" },
+  ]);
 });
 
 test("with all faults, the escaped ones are listed as not tried, and a power cut counts as a crash", () => {
   const result = resultWith(["partition", "power-cut", "pause"], ["connections", "unfollowed files"]);
-  expect(judgeFaults({ faults: [], hasAllFaults: true }, result)).toEqual([]);
+  expect(judgeFaults({ workload: {}, faults: [], hasAllFaults: true }, result)).toEqual([]);
   const { faults, untried } = evidenceOf(result);
   expect(faults).toEqual({ crash: 1, pause: 1 });
   expect(untried).toEqual(expect.arrayContaining(["partition", "power-cut"]));
@@ -42,8 +46,10 @@ test("with all faults, the escaped ones are listed as not tried, and a power cut
 
 test("a node with nothing to send or to flush has passed its faults", () => {
   const kinds = ["partition", "power-cut"];
-  expect(judgeFaults({ faults: kinds }, resultWith(kinds, []))).toEqual([]);
-  expect(judgeFaults({ faults: ["crash"] }, resultWith(["crash"], ["connections", "unfollowed files"]))).toEqual([]);
+  expect(judgeFaults({ workload: {}, faults: kinds }, resultWith(kinds, []))).toEqual([]);
+  expect(
+    judgeFaults({ workload: {}, faults: ["crash"] }, resultWith(["crash"], ["connections", "unfollowed files"])),
+  ).toEqual([]);
 });
 
 test.each(["sockets", "connections"])("a lost message is no evidence if the nodes also have %s", (way) => {
