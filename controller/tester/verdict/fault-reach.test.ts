@@ -53,7 +53,7 @@ test("a node with nothing to send or to flush has passed its faults", () => {
 });
 
 test.each(["sockets", "connections"])("a lost message is no evidence if the nodes also have %s", (way) => {
-  const asked = { faults: ["partition"] };
+  const asked = { workload: {}, faults: ["partition"] };
   expect(judgeFaults(asked, resultWith(asked.faults, [], [lostMessage]))).toEqual([]);
   expect(judgeFaults(asked, resultWith(asked.faults, [way], [lostMessage]))).toMatchObject([{ verdict: "unknown" }]);
 });
