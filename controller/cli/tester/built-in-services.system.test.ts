@@ -131,13 +131,16 @@ test.each([
       client = zookeeper.createClient(process.env.ZOOKEEPER_SERVERS).once("expired", connect);
       client.connect();
     })();
-    const call = (name, ...args) =>
-      new Promise((resolve, reject) => client[name](...args, (error, ...rest) => (error ? reject(error) : resolve(rest))));
+    // This client never answers some calls of an expired session.
+    const call = (name, ...args) => new Promise((resolve, reject) => {
+      client[name](...args, (error, ...rest) => (error ? reject(error) : resolve(rest)));
+      setTimeout(reject, 60_000, new Error("no reply"));
+    });
     const unless = (name) => (error) => { if (error.name !== name) throw error; };
     const insist = (act) => act().catch((error) => (error.name === "BAD_VERSION" ? Promise.reject(error) : sleep(500).then(() => insist(act))));`;
     const add = `
     await call("create", "/sum" + key.slice(1), Buffer.from("0")).catch(unless("NODE_EXISTS"));
-    await call("create", "/lock", null, zookeeper.CreateMode.EPHEMERAL);
+    await insist(() => call("create", "/lock", null, zookeeper.CreateMode.EPHEMERAL));
     try {
       const [data, { version }] = await call("getData", "/sum" + key.slice(1));
       await sleep(50);
@@ -147,7 +150,9 @@ test.each([
       await call("remove", "/lock");
     }`;
     const options = "--with zookeeper --node-count 2 --time-limit 100 --rate 1 --nemesis pause --nemesis-interval 40";
-    expect(await testServer(setup, add, options)).toMatchObject({ verdict, time: "virtual" });
+    const result = await testServer(setup, add, options);
+    expect(result, result.reasons).toMatchObject({ verdict, time: "virtual" });
+    expect(result.promises[0]).toMatchObject({ name: "linearizable", verdict });
   },
 );
 

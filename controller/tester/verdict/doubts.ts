@@ -23,7 +23,8 @@ const stallReason = "The stalls of this machine may be the cause, so repeat the 
 
 /** The judgements that remain after the doubts of their run. */
 export function applyDoubts(findings: readonly Finding[], run: RecordedRun): readonly Judged[] {
-  const { doubts = [] } = run;
+  // The earliest trouble may have caused the others.
+  const doubts = (run.doubts ?? []).toSorted((one, other) => (one.fromUs ?? -1) - (other.fromUs ?? -1));
   const stalls = new MachineStalls(run);
   const judged = findings.map(({ witnesses, ...found }): Judged => {
     if (found.verdict !== "invalid") return found;
