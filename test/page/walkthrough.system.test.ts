@@ -63,7 +63,7 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     expect(await textOf(page, /^The model expects/)).toContain('200 {"count":1}');
     expect(await current(page).innerText()).toMatch(/n0 → c\d+ 200 \{"count":0\}/);
     expect(await textOf(page, "Steps")).toMatch(
-      /POST.*loses its power.*to counts\.log at \d+ not flushed: LOST.*n0 starts again/,
+      /POST.*loses its power.*to counts\.log at \d+ not flushed: TORN.*n0 starts again/,
     );
     await (await barrierFinder(page))("a lost write");
     await expectNoFlaws(page);

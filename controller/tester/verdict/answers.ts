@@ -22,9 +22,7 @@ export function judgeAnswers(result: RecordedRun, workload: Workload): Finding {
   const calls = countedCalls(result, workload);
   // A model has checked a kind also if only a probe has succeeded.
   const tried = workload.isUserDefined === true ? withoutUnreadStreams(result.calls) : calls;
-  for (const [type, ofType] of Map.groupBy(tried, ({ request }) =>
-    isHttpRequest(request) ? request.method : request.type,
-  )) {
+  for (const [type, ofType] of Map.groupBy(tried, ({ request }) => kindOf(request, workload))) {
     if (ofType.some(({ outcome }) => outcome === "ok")) continue;
     const error = ofType.find(({ answer }) => answer !== null)?.answer;
     const slow = workload.isUserDefined === true ? " If it needs longer, export timeoutMs from the model file." : "";
@@ -49,6 +47,14 @@ export function judgeAnswers(result: RecordedRun, workload: Workload): Finding {
     "answers",
     `${ok} of ${calls.length} requests ${how}, and each kind at least once.${extraFieldRemark(calls, workload)}`,
   );
+}
+
+/** Streams and waits are kinds of their own, since no other rule demands that the model ever sees their answers. */
+function kindOf(request: Body, { mayWait }: Workload): string {
+  const { type = "" } = request;
+  if (!isHttpRequest(request)) return type;
+  if (request.readEvents !== undefined) return `${request.method} with readEvents`;
+  return mayWait?.(request) === true ? `${request.method} that may wait` : request.method;
 }
 
 /** `null` if no share of successes is demanded. */
