@@ -71,7 +71,7 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     const report = await site.open(pathToFileURL(join(runs.folder, "runs/latest/report.html")).href);
     const frame = report.frameLocator("iframe");
     await frame.getByRole("region", { name: "n0 answered" }).getByText('"count"').waitFor();
-    await frame.getByText("not flushed: LOST").first().waitFor();
+    await frame.getByText("not flushed: TORN").first().waitFor();
   });
 
   test("given a race, then keys and clicks move through the steps, and the log follows as text", async () => {
