@@ -34,13 +34,13 @@ export function judgeHangs(hanging: readonly Exchange[], { calls, events, faults
     `${node} never answered ${asked}. The node stayed up, and ${waited}.${others} ${question} ` +
     "If such a request may wait for ever, as for a lock, export mayWait(request) from the model file.";
   const call = calls.find(({ client, invokedAtUs }) => client === request.by && invokedAtUs === request.atUs);
-  const judged = broken(hangPromise, reason, [call ?? unansweredCallOf(request, true)]);
+  const judged = broken(hangPromise, reason, [call ?? unansweredCallOf(request)]);
   return { ...judged, witnesses: [{ kind: "silence", atUs: endUs }] };
 }
 
-/** The call of a request that the history lacks. */
-export function unansweredCallOf(request: Flight, isFinal: boolean): Call {
+/** The call of a final read that the history lacks. */
+function unansweredCallOf(request: Flight): Call {
   const { by: client, message, atUs: invokedAtUs } = request;
   const unanswered = { answer: null, outcome: "info", completedAtUs: null } as const;
-  return { client, node: message.dest, request: bodyOf(request), invokedAtUs, isFinal, ...unanswered };
+  return { client, node: message.dest, request: bodyOf(request), invokedAtUs, isFinal: true, ...unanswered };
 }
