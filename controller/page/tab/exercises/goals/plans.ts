@@ -155,7 +155,7 @@ export const exercisePlans: { readonly [Name in string]?: ExercisePlan } = {
       },
     ],
     lesson:
-      "x is 1: a confirmed write is lost. Each rule of Raft prevents such damage. In Play, “break a rule” shows more of them.",
+      "x is 1: a confirmed write is lost. Each rule of Raft prevents such damage. In the Playground, “break a rule” shows more of them.",
   },
   lock: {
     run: { bench: "three-boards", experiment: "lock-with-tokens", seed: 1 },
