@@ -69,6 +69,27 @@ describe.skipIf(lacksBrowser)("the course", () => {
     await page.getByText("Read the report ✓ done").waitFor();
   });
 
+  test("Go on returns to a story's step and its predictions, after a glance at a later story and a reload", async () => {
+    const page = await open("#story/election/1", calm);
+    const choices = page.locator(".guesses button");
+    await reachStep(page, path[1]);
+    while ((await choices.count()) === 0) {
+      const { step, phase } = await page.locator("main").evaluate(({ dataset }) => ({ ...dataset }));
+      await page.locator("button.next").click();
+      await page.locator(`main:not([data-step="${step}"][data-phase="${phase}"])`).waitFor();
+    }
+    const [left, choice] = [page.url(), await choices.first().innerText()];
+    await choices.first().click();
+    await page.getByText(`You expected: ${choice}`).waitFor();
+    await page.goto(addressOf("#story/paxos/end"));
+    await link(page, "step 1 is unread").waitFor();
+    await link(page, "Adrift").click();
+    await page.reload();
+    await link(page, /^Go on.*An election/).click();
+    await page.getByText(`You expected: ${choice}`).waitFor();
+    expect(page.url()).toBe(left);
+  });
+
   test("a story can be skipped, and an exercise notices a miss and its end", async () => {
     const page = await open("#story/generals/1", calm);
     await link(page, "skip story").click();

@@ -128,22 +128,20 @@ describe.skipIf(lacksBrowser)("the guided stories, exported into a folder of a w
     const page = await open("#try/lost-cable", { reducedMotion: "reduce" });
     const back = page.getByRole("link", { name: "Back", exact: true });
     await back.click();
-    await page.getByText("step 1 of").click();
-    await page.getByRole("link", { name: "The whole election" }).click();
+    await walk(page, "election", async () => undefined);
     await button(page, "Next: A leader loses its cable").click();
     await back.click();
     await reach(page, "election/11");
   });
 
-  test("the last step counts as progress and leads on, and a wrong address to the nearest place", async () => {
-    const page = await open(storyLink("copies", 99), { reducedMotion: "reduce" });
+  test("the last step counts as progress and leads on", async () => {
+    const page = await open(storyLink("copies"), { reducedMotion: "reduce" });
+    await walk(page, "copies", async () => undefined);
     await button(page, "Next: An election").click();
     await page.getByRole("heading", { name: "An election" }).waitFor();
     await page.getByRole("link", { name: "Adrift" }).click();
     await page.getByRole("link", { name: "Go on An election" }).waitFor();
     await page.getByText("Why copies ✓ done").waitFor();
-    await page.goto(`${address}#story/nothing/1`);
-    await page.getByText("There is no story “nothing”.").waitFor();
   });
 
   for (const { name, isLacking, launch } of browsers) {

@@ -86,6 +86,20 @@ export function nextStep(
   return ready.find(({ returnsBefore }) => returnsBefore === first.lab?.number) ?? first;
 }
 
+/**
+ * The step on which the learner worked last or, if that is passed, the first open one after it.
+ *
+ * @param worked The steps on which they have worked, the latest last.
+ */
+export function stepAfterWork(
+  path: readonly CourseStep[],
+  stateOf: StateOf,
+  worked: readonly CourseStep[],
+): CourseStep | undefined {
+  const last = mainSteps(worked).findLast((step) => stateOf(step) !== "passed" || step.needs === undefined);
+  return last && nextStep(path, stateOf, last.isBasic && stateOf(last) === "passed" ? 0 : path.indexOf(last));
+}
+
 /** Whether a step in this state shows that the learner has left the earlier ones behind. */
 function marksPlace({ needs, isOptional, isBasic }: CourseStep, state: StepState): boolean {
   if (isOptional) return false;

@@ -3,6 +3,7 @@
 import { type CourseStep, titleOf } from "../../course/syllabus/course.ts";
 import { hrefOf } from "../tab/page-course.ts";
 import { StepFrame } from "../tab/step/frame.tsx";
+import { addressToGoOn } from "../tab/step/place.ts";
 import type { Attempt } from "./attempt.ts";
 import { LabList } from "./lab-list.tsx";
 import { Question } from "./question.tsx";
@@ -34,7 +35,7 @@ export function App({ labs, step, place, attempt, terminalRun, fault }: AppProps
       </button>
     );
     const next = (
-      <a class="next due" href={hrefOf(step.address)}>
+      <a class="next due" href={hrefOf(addressToGoOn(step))}>
         Go on with: {titleOf(step)}
       </a>
     );

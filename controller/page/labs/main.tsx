@@ -3,11 +3,12 @@
 import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
 import { messageOf } from "../../../device/errors.ts";
-import { type CourseStep, nextStep } from "../../course/syllabus/course.ts";
+import type { CourseStep } from "../../course/syllabus/course.ts";
 import { requireBrowser } from "../tab/frame/require-browser.ts";
 import { loadScript } from "../tab/load-script.ts";
 import { coursePath } from "../tab/page-course.ts";
-import { finishStep, stateOf } from "../tab/progress.ts";
+import { finishStep } from "../tab/progress.ts";
+import { stepToGoOn } from "../tab/step/place.ts";
 import { keepNamesUnbroken } from "../tab/unbroken-text.ts";
 import { App, type AppProps } from "./app.tsx";
 import { Attempt } from "./attempt.ts";
@@ -67,7 +68,7 @@ async function open(): Promise<void> {
 
 function stepBeforeManual(): CourseStep | undefined {
   const from = new URLSearchParams(location.search).get("from");
-  return shown.value.step ?? coursePath.find(({ id }) => id === from) ?? nextStep(coursePath, stateOf) ?? coursePath[0];
+  return shown.value.step ?? coursePath.find(({ id }) => id === from) ?? stepToGoOn(coursePath) ?? coursePath[0];
 }
 
 /** Shows only a lab's question. The code belongs to the next step. */

@@ -48,7 +48,7 @@ export class TabDesk implements Desk {
   }
 
   set prediction(choice: string) {
-    keep(this.#subject, { prediction: choice });
+    keep(this.#subject, { prediction: choice, workedAtMs: Date.now() });
   }
 
   get progress(): Progress {

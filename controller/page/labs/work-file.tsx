@@ -9,8 +9,9 @@ import {
   savedWorkBytesMax,
 } from "../../course/syllabus/saved-work.ts";
 import { coursePath } from "../tab/page-course.ts";
-import { finishStep, keep, readKept, stateOf } from "../tab/progress.ts";
+import { keep, readKept, stateOf } from "../tab/progress.ts";
 import { changeCode, isStartOf, startOf } from "./store/code.ts";
+import { finished } from "./store/step-work.ts";
 import type { TabLab } from "./tab-lab.ts";
 
 type WorkFileProps = { readonly labs: readonly TabLab[]; readonly onNote: (text: string) => void };
@@ -92,6 +93,6 @@ function restore(work: SavedWork, labs: readonly TabLab[]): string {
     changeCode(`lab ${lab.name}`, source, "load");
     keep(`lab ${lab.name}`, { prediction: prediction ?? undefined, progress: { isPassed, earlier: null } });
   }
-  for (const story of storyIds) if (work.stories.includes(story)) finishStep(`story ${story}`);
+  for (const story of storyIds) if (work.stories.includes(story)) keep(`story ${story}`, finished);
   return `Loaded ${count(found.length, "lab")}.`;
 }

@@ -19,7 +19,20 @@ export type Kept = StepWork &
     readonly hasConflict?: boolean;
     /** In a lab: the index of the instruction that the learner chose last. */
     readonly instruction?: number;
+    /** When the learner last worked on the step in this browser. Looking at it is no work. */
+    readonly workedAtMs?: number;
+    /** Only in a story that is not finished. */
+    readonly bookmark?: Bookmark | undefined;
   };
+
+/** How far a story has been read. Its steps count from 0. */
+export type Bookmark = {
+  /** The step to which Next has last led. */
+  readonly place: number;
+  readonly read: readonly number[];
+  /** Each predicted step with the reader's choice, or `null` if they skipped the question. */
+  readonly guesses: readonly (readonly [number, number | null])[];
+};
 
 declare global {
   /** Global, because several scripts of one page contain this module. */
@@ -57,7 +70,12 @@ export function keep(id: string, change: Kept): void {
 
 /** Notes that a step is finished, such as `story election`. */
 export function finishStep(id: string): void {
-  keep(id, finished);
+  if (stateOfStep(id) !== "passed") keep(id, { ...finished, workedAtMs: Date.now(), bookmark: undefined });
+}
+
+/** Notes that the learner has got further in a step, unless they only repeat it. */
+export function noteWork(id: string): void {
+  if (stateOfStep(id) !== "passed") keep(id, { workedAtMs: Date.now() });
 }
 
 export function stateOfStep(id: string): StepState {

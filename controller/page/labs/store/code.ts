@@ -20,6 +20,13 @@ export function isStartOf(lab: TabLab, source: string): boolean {
 /** Replaces the stored code, which may be newer than this tab's, and leaves a version of it. */
 export function changeCode(id: string, source: string, reason: Reason): void {
   const kept = readKept(id);
-  const versions = versionsAfter(kept.versions ?? [], kept, { source, author, reason, atMs: Date.now() });
-  keep(id, { source, author, serial: (kept.serial ?? 0) + 1, versions });
+  const atMs = Date.now();
+  const versions = versionsAfter(kept.versions ?? [], kept, { source, author, reason, atMs });
+  keep(id, {
+    source,
+    author,
+    serial: (kept.serial ?? 0) + 1,
+    versions,
+    ...(reason !== "load" && { workedAtMs: atMs }),
+  });
 }

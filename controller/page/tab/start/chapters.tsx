@@ -11,6 +11,7 @@ import {
 } from "../../../course/syllabus/course.ts";
 import { course, isOffered } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
+import { addressToGoOn } from "../step/place.ts";
 
 export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
   return (
@@ -52,13 +53,17 @@ export function Chapters({ next }: { readonly next: CourseStep | undefined }) {
 }
 
 function Step({ step, isNext }: { readonly step: CourseStep; readonly isNext: boolean }) {
-  const { kind, address, guide, lab } = step;
+  const { kind, guide, lab } = step;
   const place = guide === undefined ? lab && `adrift lab ${lab.number}` : fileOf(guide);
   return (
     <li aria-current={isNext && "step"}>
       <small>{kind}</small>
       <span>
-        {isOffered(step) ? <a href={address}>{titleOf(step)}</a> : [titleOf(step), " ", <code>{place}</code>]}{" "}
+        {isOffered(step) ? (
+          <a href={addressToGoOn(step)}>{titleOf(step)}</a>
+        ) : (
+          [titleOf(step), " ", <code>{place}</code>]
+        )}{" "}
         <b>{stateOf(step) === "passed" ? "✓ done" : isNext && "← next"}</b>
       </span>
       <small>{effortOf(step)}</small>

@@ -1,11 +1,11 @@
 /** The first screen: the running cluster view, and the way into the course. */
 
 import type { ComponentChildren } from "preact";
-import { nextStep, titleOf } from "../../../course/syllabus/course.ts";
+import { titleOf } from "../../../course/syllabus/course.ts";
 import { ClusterView } from "../../cluster-view/cluster-view.tsx";
 import { links } from "../../links.ts";
 import { course, coursePath } from "../page-course.ts";
-import { stateOf } from "../progress.ts";
+import { addressToGoOn, hasBegun, stepToGoOn } from "../step/place.ts";
 import { Chapters } from "./chapters.tsx";
 import { useFirstRun } from "./first-run.ts";
 import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
@@ -14,10 +14,10 @@ import { KeptLink, Screen, type ScreenProps } from "./screen.tsx";
 const isFramed = location.search === "?opening";
 
 export function Start(props: ScreenProps) {
-  const next = nextStep(coursePath, stateOf);
-  const isNew = coursePath.every((step) => stateOf(step) === "new");
+  const next = stepToGoOn(coursePath);
+  const isNew = !hasBegun(coursePath);
   const chapter = course.findIndex(({ steps }) => steps.some((step) => step === next)) + 1;
-  const address = next?.address ?? links.gallery;
+  const address = next === undefined ? links.gallery : addressToGoOn(next);
   const opening = (
     <Opening {...props}>
       <a class="begin" {...(isFramed ? { href: `./${address}`, target: "_top" } : { href: address })}>

@@ -14,6 +14,7 @@ import {
 import { links, storyLink } from "../../links.ts";
 import { course, coursePath, hrefOf, manualHref } from "../page-course.ts";
 import { stateOf } from "../progress.ts";
+import { addressToGoOn } from "./place.ts";
 
 type FrameProps = {
   readonly step: CourseStep;
@@ -63,7 +64,7 @@ export function StepFrame({ step, children, heading = titleOf(step), besideTitle
         <p>
           {controls}
           {instead && (
-            <a href={hrefOf(instead.address)}>
+            <a href={hrefOf(addressToGoOn(instead))}>
               Leave this lab for later ({timeOf([step])}), and go to "{titleOf(instead)}"
             </a>
           )}
@@ -93,7 +94,7 @@ function ChapterMenu({ step }: { readonly step: CourseStep }) {
   const place = step.isOptional ? "optional" : `${main.indexOf(step) + 1}\u00a0of\u00a0${main.length}`;
   const itemOf = (each: CourseStep) => (
     <li key={each.id}>
-      <a href={hrefOf(each.address)} aria-current={each === step && "step"}>
+      <a href={hrefOf(addressToGoOn(each))} aria-current={each === step && "step"}>
         {titleOf(each)} {stateOf(each) === "passed" && "✓"}
       </a>
     </li>
@@ -112,9 +113,11 @@ function ChapterMenu({ step }: { readonly step: CourseStep }) {
 export function wayFrom(step: CourseStep, direction: -1 | 1): { readonly href: string; readonly title: string } {
   const other = stepBeside(coursePath, step, direction);
   if (!other) return { href: hrefOf(links.start), title: "The whole course" };
-  // Showing the end of a skipped story would mark it as finished.
   const finishedStory = direction === -1 && stateOf(other) === "passed" ? other.story : undefined;
-  return { href: hrefOf(finishedStory ? storyLink(finishedStory, "end") : other.address), title: titleOf(other) };
+  return {
+    href: hrefOf(finishedStory ? storyLink(finishedStory, "end") : addressToGoOn(other)),
+    title: titleOf(other),
+  };
 }
 
 /** Links that unfold over the step. */

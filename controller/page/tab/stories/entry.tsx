@@ -14,7 +14,9 @@ import { exercises } from "../exercises/all.ts";
 import { exercisePlans } from "../exercises/goals/plans.ts";
 import { GoalExercise } from "../exercises/goals/view.tsx";
 import { coursePath } from "../page-course.ts";
+import type { Bookmark } from "../progress.ts";
 import { StepFrame } from "../step/frame.tsx";
+import { bookmarkOf } from "../step/place.ts";
 import { FilmReading } from "./film-reading.ts";
 import type { StoriesProps } from "./loader.tsx";
 import { NodeReading } from "./node-reading.tsx";
@@ -39,7 +41,10 @@ function Stories(props: StoriesProps) {
   const [listed, story] = [coursePath.find((each) => each.story === id), stories[id] ?? nodeStories[id]];
   if (listed === undefined || story === undefined) return <Notice text={`There is no story “${id}”.`} />;
   const { title } = listed;
-  if (readings.value[id] === undefined) void open(id, story, props);
+  if (readings.value[id] === undefined) {
+    // From its start, a story asks all questions again: a teacher shows it to one class after another.
+    void open(id, story, Number(step) > 1 ? bookmarkOf(listed.id).guesses : [], props);
+  }
   const reading = readings.value[id];
   if (typeof reading === "string") return <Notice text={`“${title}” cannot be told. ${reading}`} />;
   if (reading != null) {
@@ -67,6 +72,7 @@ function Stories(props: StoriesProps) {
 async function open(
   id: string,
   story: Story | NodeStory,
+  guesses: Bookmark["guesses"],
   { player: { engine }, embedded }: StoriesProps,
 ): Promise<void> {
   const note = (reading: Reading | string | null): void => {
@@ -74,8 +80,12 @@ async function open(
   };
   note(null);
   try {
-    if (typeof story === "function") note(new NodeReading([...story()]));
-    else note(new FilmReading(await tell(story, embedded, simulateIn(engine)), engine));
+    const reading =
+      typeof story === "function"
+        ? new NodeReading([...story()])
+        : new FilmReading(await tell(story, embedded, simulateIn(engine)), engine);
+    for (const [place, choice] of guesses) reading.guesses.set(place, choice);
+    note(reading);
   } catch (error) {
     note(messageOf(error));
   }

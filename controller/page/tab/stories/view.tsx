@@ -9,9 +9,9 @@ import { addressOf } from "../found-run.ts";
 import { CopyLink } from "../frame/copy-link.tsx";
 import { ProjectorButton } from "../frame/help-buttons.tsx";
 import { useFrames } from "../frames.ts";
-import { finishStep } from "../progress.ts";
 import { reducedMotion } from "../reduced-motion.ts";
 import { Menu, StepFrame, wayFrom } from "../step/frame.tsx";
+import { firstUnread, noteGuess, noteRead } from "../step/place.ts";
 import { FilmReading } from "./film-reading.ts";
 import { HandView } from "./hand-view.tsx";
 import type { StoriesProps } from "./loader.tsx";
@@ -32,10 +32,13 @@ export function StoryView({ player: page, embedded, listed, reading, number }: V
   const next = useRef<HTMLButtonElement>(null);
   const following = wayFrom(listed, 1);
   const isAtEnd = place === steps.length - 1 && !reading.isOutcomeHidden;
+  const unread = firstUnread(listed.id, steps.length) ?? place;
+  const guess = reading.guesses.get(place);
   // A quick click on Next would leave before an ordinary effect has run.
   useLayoutEffect(() => {
-    if (isAtEnd) finishStep(listed.id);
-  }, [isAtEnd, listed.id]);
+    if (guess !== undefined) noteGuess(listed.id, place, guess);
+    if (isAtEnd) noteRead(listed.id, place, steps.length);
+  }, [reading, place, guess, isAtEnd]);
   useFrames(reading);
   useKeys(listed, reading);
   // A choice or a cable that had the focus is gone after its use.
@@ -49,6 +52,7 @@ export function StoryView({ player: page, embedded, listed, reading, number }: V
         <>
           <StepList key={linkTo(listed, place)} listed={listed} reading={reading} />
           {!isAtEnd && <a href={following.href}>skip story</a>}
+          {isAtEnd && unread < place && <a href={linkTo(listed, unread)}>step {unread + 1} is unread</a>}
           <p class="help-buttons">
             <ProjectorButton player={page} />
           </p>
@@ -117,6 +121,7 @@ function nextLabel({ phase, step }: Reading): string {
 function goOn(listed: CourseStep, reading: Reading): void {
   if (reading.proceed()) return;
   const { place, steps } = reading;
+  noteRead(listed.id, place, steps.length);
   location.assign(place + 1 < steps.length ? linkTo(listed, place + 1) : wayFrom(listed, 1).href);
 }
 

@@ -6,7 +6,7 @@ import { formatAddress } from "../../address.ts";
 import { BenchView } from "../../bench/bench-view.tsx";
 import { shownAddress } from "../../frame/copy-link.tsx";
 import { useFrames } from "../../frames.ts";
-import { finishStep } from "../../progress.ts";
+import { finishStep, noteWork } from "../../progress.ts";
 import { serviceAt } from "../../services/shown-service.ts";
 import type { ScreenProps } from "../../start/screen.tsx";
 import { StepFrame } from "../../step/frame.tsx";
@@ -31,6 +31,7 @@ export function GoalExercise({
   useEffect(() => () => player.leave(), [player]);
   useEffect(() => {
     if (isDone) finishStep(step.id);
+    else if (place > 0) noteWork(step.id);
     // A button that had the focus is gone after its use.
     if (document.activeElement === document.body) words.current?.focus();
   }, [place]);

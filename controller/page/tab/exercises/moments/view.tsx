@@ -4,7 +4,7 @@ import { useEffect, useMemo, useRef, useState } from "preact/hooks";
 import type { CourseStep } from "../../../../course/syllabus/course.ts";
 import type { Bar } from "../../../cluster-view/bar-chart.ts";
 import { Bars } from "../../bars/bars.tsx";
-import { finishStep, stateOfStep } from "../../progress.ts";
+import { finishStep, noteWork, stateOfStep } from "../../progress.ts";
 import { Menu, StepFrame, wayFrom } from "../../step/frame.tsx";
 import { effectsOf, type Feedback, judgeImpossible, judgePlacement } from "./feedback.ts";
 import { endOf, type Placement, timeOf } from "./placement.ts";
@@ -23,6 +23,10 @@ export function Moments({ step, address }: { readonly step: CourseStep; readonly
   useEffect(() => {
     if (unsolved === undefined) finishStep(step.id);
   }, [unsolved]);
+  const noteSolved = (): void => {
+    if (numbers.includes(number)) finishStep(`${step.id} ${number}`);
+    noteWork(step.id);
+  };
   return (
     <StepFrame
       step={step}
@@ -50,11 +54,7 @@ export function Moments({ step, address }: { readonly step: CourseStep; readonly
         )
       }
     >
-      <Attempt
-        key={number}
-        number={number}
-        onSolved={() => numbers.includes(number) && finishStep(`${step.id} ${number}`)}
-      />
+      <Attempt key={number} number={number} onSolved={noteSolved} />
     </StepFrame>
   );
 }
