@@ -14,7 +14,8 @@ import { readOutcome } from "./reply-codec.ts";
 import { readRequest, withoutClient } from "./request-codec.ts";
 import { clientNamePattern } from "./topics.ts";
 
-const types = [
+/** The types of all messages between boards. */
+export const messageTypes = [
   "vote",
   "preVote",
   "voteReply",
@@ -100,7 +101,7 @@ function bodyOf(message: PeerMessage): JsonObject {
 
 /** Reads a message in a payload from `board` to `receiver`. `lines` contains the entries that it carries. */
 export function readMessage(fields: Fields, board: string, receiver: string, lines: EntryLines): PeerMessage {
-  const type = fields.oneOf("type", types);
+  const type = fields.oneOf("type", messageTypes);
   const from = fields.has("from") ? fields.member("from") : board;
   const to = fields.has("to") ? fields.member("to") : receiver;
   if (type === "join") return { type, from, to, offer: fields.isNull("offer") ? null : readOffer(fields) };

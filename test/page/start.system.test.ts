@@ -47,6 +47,35 @@ describe.skipIf(lacksBrowser)("the first screen and the gallery", () => {
     }
   });
 
+  test("given an export that is opened as a file, then the page and the labs ask for a web server", async () => {
+    await shell.adrift(["open", "--export", "site"]);
+    const page = await browser().newPage();
+    for (const file of ["index.html", "labs.html"]) {
+      await page.goto(pathToFileURL(join(shell.folder, "site", file)).href);
+      expect(await page.locator("#page").textContent()).toMatch(/needs a web server.*http\.server/);
+    }
+  });
+
+  test.each([
+    [
+      "#boards-3/quiet?seed=4&do=1:writeAt:pi-4.x=1&at=2",
+      'no board "pi-4"',
+      "Open quiet on boards-3 instead",
+      ".verdict",
+    ],
+    ["#boards-3/quite", 'Did you mean "quiet"?', "Open quiet on boards-3 instead", ".verdict"],
+    ["#kept", "without a stored run", "To the first screen", ".chapters"],
+    ["#story/paxoss/1", 'Did you mean "paxos"?', "To the first screen", ".chapters"],
+    ["#story/copies/99", "no step “99”", "To the start of “Why copies”", ".step-words"],
+    ["#try/moments/first", "no part “first”", "To the start of “Find the moments”", ".step-words"],
+    ["labs.html#99", '"#99" names no lab', "To the list of labs", ".lab-list"],
+  ])("given the address %s, then the page names its mistake, and leads on", async (address, mistake, way, reached) => {
+    const page = await open(address);
+    await page.getByRole("alert").getByText(mistake).waitFor();
+    await link(page, way).click();
+    await page.locator(reached).waitFor();
+  });
+
   test("when cables are cut and plugged in, then the sentence follows, and agrees with the panels", async () => {
     const page = await open("");
     const sentence = (text: string) => page.getByRole("status").filter({ hasText: text }).innerText();

@@ -1,6 +1,7 @@
 /** The page of the labs: a list, or one lab. */
 
 import { type CourseStep, titleOf } from "../../course/syllabus/course.ts";
+import { AddressNotice } from "../tab/frame/notice.tsx";
 import { hrefOf } from "../tab/page-course.ts";
 import { StepFrame } from "../tab/step/frame.tsx";
 import { addressToGoOn } from "../tab/step/place.ts";
@@ -18,6 +19,8 @@ import { WorkPlace } from "./work-place.tsx";
 export type AppProps = {
   readonly labs: readonly TabLab[];
   readonly step?: CourseStep | undefined;
+  /** The address, if it names no step. */
+  readonly unknown?: string | undefined;
   /** The place in the manual that the learner looks up during the step. */
   readonly place?: string | undefined;
   readonly attempt: Attempt | null;
@@ -27,7 +30,13 @@ export type AppProps = {
   readonly fault: string | null;
 };
 
-export function App({ labs, step, place, attempt, terminalRun, fault }: AppProps) {
+export function App({ labs, step, unknown, place, attempt, terminalRun, fault }: AppProps) {
+  if (unknown !== undefined) {
+    const instead = { href: "labs.html", title: "To the list of labs" };
+    return (
+      <AddressNotice mistakes={[`"${unknown}" names no lab, and no other step of the course.`]} instead={instead} />
+    );
+  }
   if (step !== undefined && place !== undefined) {
     const back = (
       <button type="button" onClick={() => history.back()}>

@@ -4,7 +4,7 @@ import { effect, signal } from "@preact/signals-core";
 import { render } from "preact";
 import { messageOf } from "../../../device/errors.ts";
 import type { CourseStep } from "../../course/syllabus/course.ts";
-import { requireBrowser } from "../tab/frame/require-browser.ts";
+import { requireBrowser, requireServer } from "../tab/frame/require-browser.ts";
 import { loadScript } from "../tab/load-script.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { finishStep } from "../tab/progress.ts";
@@ -21,6 +21,7 @@ declare const adriftLabTools: LabTools;
 
 const root = document.getElementById("page") ?? document.body;
 requireBrowser(root);
+requireServer(root);
 const shown = signal<AppProps>({ labs: [], attempt: null, fault: null });
 
 /** Loaded while the learner reads the list. */
@@ -63,7 +64,9 @@ async function open(): Promise<void> {
   if (view === "code") attempt?.begin();
   if (attempt !== null && step?.kind === "watch") watchQuestion(attempt, step.id);
   const place = hash === "#manual" ? "docs/README.md" : /^#manual\/(.+)/.exec(hash)?.[1];
-  shown.value = { ...shown.value, step: place === undefined ? step : stepBeforeManual(), place, attempt, terminalRun };
+  const shownStep = place === undefined ? step : stepBeforeManual();
+  const unknown = shownStep === undefined && given !== "" ? given : undefined;
+  shown.value = { ...shown.value, step: shownStep, unknown, place, attempt, terminalRun };
 }
 
 function stepBeforeManual(): CourseStep | undefined {

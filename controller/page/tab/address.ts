@@ -6,6 +6,7 @@
  */
 
 import type { Replication } from "../../../hardware/model.ts";
+import { unknownName } from "../../../hardware/suggestion.ts";
 import { type Act, actNames } from "../../experiment/acts.ts";
 import { type LogFocus, type View, views } from "./ui-state.ts";
 
@@ -55,6 +56,9 @@ export const usualAddress: Address = {
 
 const storedRuns = "runs";
 const besideMark = "&beside=";
+/** The page simulates a run up to the shown moment before it draws anything. */
+const secondsMax = 86_400;
+const aTime = `a time in seconds from 0 to ${secondsMax}, such as 2.5`;
 
 /** Only the rows show a span of time, and a comparison always has them. */
 export function viewOf({ view, spanUs, beside }: Pick<Address, "view" | "spanUs" | "beside">): View {
@@ -83,56 +87,97 @@ function formatRun(run: RunAddress, view: readonly string[]): string {
     ...(acts.length === 0 ? [] : [`do=${acts.map(formatAct).join(",")}`]),
     ...view,
   ];
-  const path = isNew ? `${bench}/${experiment}` : `${storedRuns}/${stored}`;
+  const path = (isNew ? [bench, experiment] : [storedRuns, stored]).map(encodeURIComponent).join("/");
   return words.length === 0 ? path : `${path}?${words.join("&")}`;
 }
 
+/** Called with a sentence for each mistake in an address. */
+export type OnMistake = (text: string) => void;
+
 /** Reads an address. Parts that are missing or invalid get the values of `usual`. */
-export function parseAddress(text: string, usual: Address): Address {
+export function parseAddress(text: string, usual: Address, onMistake: OnMistake = () => undefined): Address {
   const [first = "", beside] = text.replace(/^#/, "").split(besideMark, 2);
-  const run = parseRun(first, usual);
+  const query = new Query(first, onMistake);
+  const run = parseRun(first, query, usual);
   if (run === null) return usual;
-  const words = new URLSearchParams(first.split("?", 2)[1]);
-  return {
+  const address = {
     ...run,
-    atUs: parseSeconds(words.get("at")) ?? 0,
-    spanUs: parseSeconds(words.get("for")),
-    beside: beside === undefined ? null : parseRun(beside, usual),
-    ...parseView(words),
+    atUs: query.read("at", parseSeconds, aTime) ?? 0,
+    spanUs: query.read("for", parseSeconds, aTime),
+    ...parseView(query),
   };
+  query.end();
+  if (beside === undefined) return { ...address, beside: null };
+  const besideQuery = new Query(beside, onMistake);
+  const other = parseRun(beside, besideQuery, usual);
+  besideQuery.end();
+  return { ...address, beside: other };
 }
 
-function parseView(words: URLSearchParams): Pick<Address, "view" | "logFocus"> {
-  const view = views.find((each) => each === words.get("show"));
-  const marks = words.get("mark")?.match(/[^,]+/g) ?? [];
+/** The options of one run. It reports those that are invalid, or that nothing reads. */
+class Query {
+  readonly onMistake: OnMistake;
+  readonly #words: URLSearchParams;
+  readonly #known: string[] = [];
+
+  constructor(run: string, onMistake: OnMistake) {
+    this.onMistake = onMistake;
+    this.#words = new URLSearchParams(run.split("?", 2)[1]);
+  }
+
+  /** @param expected Completes "must be". */
+  read<Value>(name: string, parse: (text: string) => Value | null, expected: string): Value | null {
+    const text = this.text(name);
+    const value = text === null ? null : parse(text);
+    if (text !== null && value === null) this.onMistake(`"${name}" must be ${expected}, not "${text}".`);
+    return value;
+  }
+
+  text(name: string): string | null {
+    this.#known.push(name);
+    return this.#words.get(name);
+  }
+
+  end(): void {
+    for (const name of this.#words.keys()) {
+      if (!this.#known.includes(name)) this.onMistake(unknownName("option", name, this.#known));
+    }
+  }
+}
+
+function parseView(query: Query): Pick<Address, "view" | "logFocus"> {
+  const view = query.read("show", (text) => views.find((each) => each === text) ?? null, `one of ${views.join(", ")}`);
+  const marks = query.text("mark")?.match(/[^,]+/g) ?? [];
   const isIndex = (mark: string): boolean => /^\d{1,9}$/.test(mark);
   const logFocus = { boards: marks.filter((mark) => !isIndex(mark)), indexes: marks.filter(isIndex).map(Number) };
-  return view === undefined ? {} : { view, logFocus };
+  return view === null ? {} : { view, logFocus };
 }
 
-function parseRun(text: string, usual: RunAddress): RunAddress | null {
-  const [path = "", query = ""] = text.split("?", 2);
-  const [bench = "", experiment = ""] = path.split("/");
-  if (bench === "" || experiment === "") return null;
-  const words = new URLSearchParams(query);
-  const seed = Number(words.get("seed") ?? usual.seed);
-  const isStored = bench === storedRuns;
+function parseRun(text: string, query: Query, usual: RunAddress): RunAddress | null {
+  const [path = ""] = text.split("?", 1);
+  const [bench = "", experiment = "", ...rest] = path.replaceAll("+", "%2B").split("/").map(decode);
+  if (bench === "" || experiment === "" || rest.length > 0) {
+    query.onMistake(`"${decode(text)}" names no screen, and no run such as "${usual.bench}/${usual.experiment}".`);
+    return null;
+  }
+  const changes = { mutant: query.text("mutant"), acts: query.text("do") ? parseActs(text, query.onMistake) : [] };
+  const unchanged = { bench: usual.bench, experiment: usual.experiment, seed: usual.seed };
+  if (bench === storedRuns)
+    return { stored: experiment, ...unchanged, electionMs: null, replication: null, ...changes };
   return {
-    stored: isStored ? experiment : null,
-    bench: isStored ? usual.bench : bench,
-    experiment: isStored ? usual.experiment : experiment,
-    seed: Number.isSafeInteger(seed) && seed >= 0 ? seed : usual.seed,
-    electionMs: parseElection(words.get("election")),
-    replication: parseReplication(words.get("replication")),
-    ...(words.get("raft") === "paper" && { paper: true }),
-    mutant: words.get("mutant"),
-    acts: parseActs(query),
+    stored: null,
+    bench,
+    experiment,
+    seed: query.read("seed", wholeNumber(0, Number.MAX_SAFE_INTEGER), "a whole number such as 4") ?? usual.seed,
+    electionMs: query.read("election", wholeNumber(1, 60_000), "a whole number of milliseconds, at most 60000"),
+    replication: query.read("replication", parseReplication, "push or pull"),
+    ...(query.read("raft", (raft) => raft === "paper" || null, "paper") && { paper: true }),
+    ...changes,
   };
 }
 
-function parseElection(text: string | null): number | null {
-  const electionMs = Number(text ?? Number.NaN);
-  return Number.isSafeInteger(electionMs) && electionMs > 0 && electionMs <= 60_000 ? electionMs : null;
+function wholeNumber(min: number, max: number): (text: string) => number | null {
+  return (text) => (/^\d+$/.test(text) && min <= Number(text) && Number(text) <= max ? Number(text) : null);
 }
 
 /** `null` for any text that names no kind of replication. */
@@ -144,11 +189,11 @@ function formatAct({ atUs, name, target }: Act): string {
   return `${seconds(atUs)}:${name}:${target.replace(/[^\w.=-]/gu, encodeURIComponent)}`;
 }
 
-function parseActs(query: string): readonly Act[] {
-  const written = /(?:^|&)do=([^&]*)/.exec(query)?.[1] ?? "";
+function parseActs(run: string, onMistake: OnMistake): readonly Act[] {
+  const written = /[?&]do=([^&]*)/.exec(run)?.[1] ?? "";
   // A value may contain an encoded comma, so split first, unless another program has encoded the separators too.
   const acts = written.includes(":") ? written.split(",").map(decode) : decode(written).split(",");
-  return acts.flatMap(parseAct).toSorted((one, other) => one.atUs - other.atUs);
+  return acts.flatMap((act) => parseAct(act, onMistake)).toSorted((one, other) => one.atUs - other.atUs);
 }
 
 /** Unlike `decodeURIComponent`, never throws. */
@@ -156,19 +201,21 @@ function decode(text: string): string {
   return new URLSearchParams(`text=${text}`).get("text") ?? "";
 }
 
-function parseAct(text: string): readonly Act[] {
+function parseAct(text: string, onMistake: OnMistake): readonly Act[] {
   const [at = "", written = "", ...rest] = text.split(":");
   const target = rest.join(":");
   const atUs = parseSeconds(at);
   const name = actNames.find((each) => each === written);
-  return atUs === null || name === undefined ? [] : [{ atUs, name, target }];
+  if (atUs !== null && name !== undefined) return [{ atUs, name, target }];
+  onMistake(atUs === null ? `The act "${text}" must begin with ${aTime}.` : unknownName("act", written, actNames));
+  return [];
 }
 
 function seconds(us: number): string {
   return String(us / 1_000_000);
 }
 
-function parseSeconds(text: string | null): number | null {
-  const value = Number(text ?? Number.NaN);
-  return text === "" || !Number.isFinite(value) || value < 0 ? null : Math.round(value * 1_000_000);
+function parseSeconds(text: string): number | null {
+  const value = Number(text);
+  return text !== "" && value >= 0 && value <= secondsMax ? Math.round(value * 1_000_000) : null;
 }

@@ -2,6 +2,7 @@
 
 import { extras } from "./extras.ts";
 import { Head } from "./frame/head.tsx";
+import { AddressNotice, SimulatorFailure } from "./frame/notice.tsx";
 import type { PageProps } from "./props.ts";
 import { Sandbox } from "./sandbox/sandbox.tsx";
 import { Stage } from "./stage.tsx";
@@ -17,6 +18,7 @@ export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
   // Subscribe to `revision`: the film is mutated in place as it grows.
   void player.revision.value;
   const screen = player.ui.screen.value;
+  if (screen !== null && typeof screen === "object") return <AddressNotice {...screen} />;
   const Screen = screen === "gallery" ? Gallery : screen === "story" ? StoryScreen : Start;
   if (screen !== null && Screen !== undefined) return <Screen player={player} embedded={embedded} />;
   if (screen !== null || (branch === null && failure === null)) {
@@ -28,11 +30,7 @@ export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
   }
   return (
     <main class={beside === null ? `page shows-${player.ui.view.value}` : "page comparison"}>
-      {failure !== null && (
-        <p class="failure" role="alert">
-          The simulator stopped: {failure}. Reload the page to start again.
-        </p>
-      )}
+      {failure !== null && <SimulatorFailure reason={failure} />}
       {branch !== null &&
         (beside !== null && Comparison !== undefined ? (
           <Comparison player={player} runs={[branch, beside]} />

@@ -54,7 +54,8 @@ export function addressOf(
   };
 }
 
-function withUnlisted(embedded: Embedded): Embedded {
+/** Adds the benches and experiments of the stories. */
+export function withUnlisted(embedded: Embedded): Embedded {
   const { benches = [], experiments = [] } = embedded.unlisted ?? {};
   return {
     ...embedded,

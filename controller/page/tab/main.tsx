@@ -5,13 +5,13 @@ import { render } from "preact";
 import { font } from "../diagram/sheet.ts";
 import { type Address, formatAddress, usualAddress as usual, viewOf } from "./address.ts";
 import { App } from "./app.tsx";
-import { type Embedded, type FoundRun, type OpenRun, readEmbedded, readOpened } from "./embedded.ts";
+import { type FoundRun, type OpenRun, readEmbedded, readOpened } from "./embedded.ts";
 import { Engine, type WorkerScript } from "./engine.ts";
 import { withExtras } from "./extras.ts";
-import { findRun, lacksExperiment } from "./found-run.ts";
+import { findRun } from "./found-run.ts";
 import { shownAddress } from "./frame/copy-link.tsx";
 import { pressKey } from "./frame/keys.ts";
-import { requireBrowser } from "./frame/require-browser.ts";
+import { requireBrowser, requireServer } from "./frame/require-browser.ts";
 import { Player } from "./player.ts";
 import { reducedMotion } from "./reduced-motion.ts";
 import { followAddress } from "./start/follow-address.ts";
@@ -19,6 +19,7 @@ import { keepNamesUnbroken } from "./unbroken-text.ts";
 
 const root = document.getElementById("page") ?? document.body;
 requireBrowser(root);
+requireServer(root);
 keepNamesUnbroken();
 const embedded = readEmbedded();
 const engine = new Engine(
@@ -49,10 +50,7 @@ function open(address: Address, offered = embedded): void {
   player.showView(viewOf(address));
   player.ui.logFocus.value = address.logFocus ?? {};
   const { atUs, beside } = address;
-  const showAmong = (all: Embedded): void => show(findRun(address, all), atUs, beside && findRun(beside, all));
-  if ([address, beside].some((each) => each !== null && lacksExperiment(each, offered))) {
-    void withExtras(player, ({ withExposingExperiments }) => showAmong(withExposingExperiments(offered)));
-  } else showAmong(offered);
+  show(findRun(address, offered), atUs, beside && findRun(beside, offered));
 }
 
 /** Shows a run, at the moment that explains it best if `atUs` is `null`, and another one beside it. */
@@ -133,7 +131,10 @@ const onOpen: OpenRun = (choice) => {
   const conditions = player.run === null ? {} : { [player.run.experiment.name]: player.run.conditions };
   const offered = { ...embedded, experiments: [...edited, ...embedded.experiments], conditions };
   const atUs = player.ui.view.value === "bench" ? 0 : usual.atUs;
-  open({ ...shownAddress(player, embedded), stored: null, acts: [], atUs, beside: null, ...choice }, offered);
+  open(
+    { ...shownAddress(player, embedded), stored: null, acts: [], atUs, beside: null, logFocus: {}, ...choice },
+    offered,
+  );
   player.isPlaying.value = true;
 };
 draw();

@@ -2,6 +2,7 @@
 
 import { signal } from "@preact/signals-core";
 import type { ScreenName } from "../links.ts";
+import type { WrongAddress } from "./frame/notice.tsx";
 import type { SidePlan } from "./sandbox/sides.ts";
 
 /** The dialogs of the page. */
@@ -24,7 +25,7 @@ export type LogFocus = {
 /** What the user has selected or opened, and how the page looks. */
 export class UiState {
   /** What is shown instead of a run. */
-  readonly screen = signal<ScreenName | null>(null);
+  readonly screen = signal<ScreenName | WrongAddress | null>(null);
   /** The address of the run that waits behind the screen; `null` before the first run. */
   runHash: string | null = null;
   /** The run of “break a rule” that goes to the breach as soon as the worker has found it. */

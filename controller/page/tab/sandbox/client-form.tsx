@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import type { RunProps } from "../props.ts";
 import { Action, type OnNote } from "./action.tsx";
-import type { OwnOperation } from "./own-operations.ts";
+import { keyRefusal, type OwnOperation } from "./own-operations.ts";
 
 /** The choice with which the client finds the leader by itself. */
 export const anyBoard = "";
@@ -77,14 +77,11 @@ export function ClientForm(props: ClientFormProps) {
 }
 
 function refusalOf({ player, branch, operations }: ClientFormProps, key: string): string | null {
-  const { kind, clients } = branch.run.experiment.workload;
   if (key === "") return "Type a key first, such as x.";
   if (key.includes("=")) return "A key cannot contain “=”. Type the value into the second field.";
   if (player.live !== null) return player.live.refusalOf("write", key);
-  // The checks of these runs assume that only their own clients change these keys.
-  if (kind !== undefined)
-    return "The clients of this experiment use another service. Choose a number of boards to play.";
-  if (clients > 0 && /^(?:number|text)\d+$/.test(key)) return `The other clients count on ${key}. Choose another key.`;
+  const refusal = keyRefusal(key, branch.run.experiment.workload);
+  if (refusal !== null) return refusal;
   const open = operations.filter(({ isOpen }) => isOpen).length;
   return open < openMax ? null : `Your client already waits for ${openMax} answers. Let the run play on.`;
 }

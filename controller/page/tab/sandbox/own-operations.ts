@@ -2,6 +2,7 @@
 
 import { seconds } from "../../../base/words.ts";
 import { type Act, effectOf } from "../../../experiment/acts.ts";
+import type { Experiment } from "../../../experiment/model.ts";
 import { accessOf, foundText } from "../../film/access.ts";
 import type { Film } from "../../film/film.ts";
 import type { FilmOperation } from "../../film/operation-list.ts";
@@ -131,4 +132,13 @@ function copiesOf(film: Film, { asked, fromUs }: Asked, nowUs: number): string |
   if (copies === 1 && boards.length > 1 && !spanAt(film.spansOf(name), nowUs).isCutOff)
     return `${name} has it, and sends it to the others.`;
   return 2 * copies > boards.length ? `It is on ${share} boards.` : `${name} has it, but no majority: only ${share}.`;
+}
+
+/** Why the user may not use a key: the checks of a run assume that only its own clients change their keys. */
+export function keyRefusal(key: string, { kind, clients }: Experiment["workload"]): string | null {
+  if (kind !== undefined)
+    return "The clients of this experiment use another service. Choose a number of boards to play.";
+  return clients > 0 && /^(?:number|text)\d+$/.test(key)
+    ? `The other clients count on ${key}. Choose another key.`
+    : null;
 }

@@ -2,20 +2,21 @@
 
 import { effect } from "@preact/signals-core";
 import { links, type ScreenName } from "../../links.ts";
-import { type Address, parseAddress, usualAddress } from "../address.ts";
+import { type Address, formatAddress, parseAddress, usualAddress } from "../address.ts";
 import type { Embedded, FoundRun } from "../embedded.ts";
 import { withExtras } from "../extras.ts";
-import { hasRunOf } from "../found-run.ts";
+import { hasRunOf, lacksExperiment } from "../found-run.ts";
 import type { Player } from "../player.ts";
 import { sandboxSeed } from "../sandbox/split.ts";
 import { openStory } from "../stories/loader.tsx";
+import { checkAddress } from "./address-mistakes.ts";
 
 export type Navigation = {
   readonly player: Player;
   readonly embedded: Embedded;
   /** Whether the page without an address shows its contained run instead of the first screen. */
   readonly opensWithRun: boolean;
-  open(address: Address): void;
+  open(address: Address, offered?: Embedded): void;
   show(found: FoundRun, atUs: number | null, beside: FoundRun | null): void;
 };
 
@@ -42,8 +43,8 @@ function visit(hash: string, navigation: Navigation): void {
   const [contained, beside = null] = embedded.contained;
   const address = parseAddress(hash, usualAddress);
   // The address may be from another command that served this page before.
-  const isLacking = hash === "" || !hasRunOf(address, embedded) || (hash === links.kept && contained === undefined);
-  const wanted = !isLacking ? hash : opensWithRun ? links.kept : links.start;
+  const isReplaced = hash === "" || (opensWithRun && !hasRunOf(address, embedded));
+  const wanted = !isReplaced ? hash : opensWithRun ? links.kept : links.start;
   const isReturn = ui.screen.value !== null && wanted === ui.runHash;
   ui.screen.value = /^#(story|try)\//.test(wanted) ? "story" : (screens[wanted] ?? null);
   if (ui.screen.value !== null) {
@@ -59,10 +60,28 @@ function visit(hash: string, navigation: Navigation): void {
   if (isReturn) return;
   if (wanted === links.play) open({ ...usualAddress, ...sandbox });
   else if (wanted === links.election) showElection(navigation);
-  else if (wanted === links.kept && contained !== undefined) {
+  else if (wanted !== links.kept) openChecked(wanted, address, navigation);
+  else if (contained === undefined) ui.screen.value = { mistakes: ["This page was opened without a stored run."] };
+  else {
     player.showView(beside === null ? "bench" : "messages");
     show(contained, null, beside);
-  } else open(address);
+  }
+}
+
+/** Opens the run of an address, or names the address's mistakes. */
+function openChecked(hash: string, address: Address, { player, embedded, open }: Navigation): void {
+  const openAmong = (offered: Embedded): void => {
+    const { mistakes, repaired } = checkAddress(hash, offered);
+    const title = `Open ${repaired.stored ?? `${repaired.experiment} on ${repaired.bench}`} instead`;
+    if (mistakes.length === 0) open(address, offered);
+    else {
+      player.isPlaying.value = false;
+      player.ui.screen.value = { mistakes, instead: { href: formatAddress(repaired), title } };
+    }
+  };
+  if ([address, address.beside].some((each) => each !== null && lacksExperiment(each, embedded))) {
+    void withExtras(player, (extras) => location.hash === hash && openAmong(extras.withExposingExperiments(embedded)));
+  } else openAmong(embedded);
 }
 
 const screens: { readonly [Hash in string]?: ScreenName } = {

@@ -2,8 +2,8 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../../device/errors.ts";
+import { suggestion } from "../../../../hardware/suggestion.ts";
 import { Film } from "../../film/film.ts";
-import { links } from "../../links.ts";
 import { stories } from "../../stories/all.ts";
 import { nodeStories } from "../../stories/nodes/all.ts";
 import type { NodeStory } from "../../stories/nodes/node-story.ts";
@@ -13,6 +13,8 @@ import type { Engine } from "../engine.ts";
 import { exercises } from "../exercises/all.ts";
 import { exercisePlans } from "../exercises/goals/plans.ts";
 import { GoalExercise } from "../exercises/goals/view.tsx";
+import { historyPattern, Moments } from "../exercises/moments/view.tsx";
+import { AddressNotice, Notice, SimulatorFailure } from "../frame/notice.tsx";
 import { coursePath } from "../page-course.ts";
 import type { Bookmark } from "../progress.ts";
 import { StepFrame } from "../step/frame.tsx";
@@ -27,32 +29,51 @@ import { StoryView } from "./view.tsx";
 const readings = signal<{ readonly [Id in string]?: Reading | string | null }>({});
 
 function Stories(props: StoriesProps) {
-  const [, id = "", step] = props.address.split("/");
-  const [tried, plan] = [coursePath.find(({ address }) => address === `#try/${id}`), exercisePlans[id]];
-  if (props.address.startsWith("#try/")) {
-    const Exercise = exercises[id];
-    if (tried && Exercise) return <Exercise step={tried} address={props.address} />;
-    return tried && plan ? (
-      <GoalExercise {...props} key={id} step={tried} plan={plan} />
-    ) : (
-      <Notice text={`There is no task “${id}”.`} />
-    );
+  const [, id = "", ...parts] = props.address.split("/");
+  const Step = props.address.startsWith("#try/") ? Exercise : StoryStep;
+  return <Step {...props} id={id} part={parts.join("/")} />;
+}
+
+/** `part` is what follows the id in the address. */
+type StepProps = StoriesProps & { readonly id: string; readonly part: string };
+
+function Exercise({ id, part, ...props }: StepProps) {
+  const step = coursePath.find(({ address }) => address === `#try/${id}`);
+  const [Own, plan] = [exercises[id], exercisePlans[id]];
+  if (step !== undefined && part !== "" && !(Own === Moments && historyPattern.test(part))) {
+    const instead = { href: step.address, title: `To the start of “${step.title}”` };
+    return <AddressNotice mistakes={[`“${step.title}” has no part “${part}”.`]} instead={instead} />;
   }
+  if (step && Own) return <Own step={step} address={props.address} />;
+  if (step && plan) return <GoalExercise {...props} key={id} step={step} plan={plan} />;
+  const known = [...Object.keys(exercises), ...Object.keys(exercisePlans)];
+  return <AddressNotice mistakes={[`There is no exercise “${id}”.${suggestion(id, known)}`]} />;
+}
+
+function StoryStep({ id, part, ...props }: StepProps) {
   const [listed, story] = [coursePath.find((each) => each.story === id), stories[id] ?? nodeStories[id]];
-  if (listed === undefined || story === undefined) return <Notice text={`There is no story “${id}”.`} />;
+  if (listed === undefined || story === undefined) {
+    const known = coursePath.flatMap((each) => each.story ?? []);
+    return <AddressNotice mistakes={[`There is no story “${id}”.${suggestion(id, known)}`]} />;
+  }
   const { title } = listed;
   if (readings.value[id] === undefined) {
     // From its start, a story asks all questions again: a teacher shows it to one class after another.
-    void open(id, story, Number(step) > 1 ? bookmarkOf(listed.id).guesses : [], props);
+    void open(id, story, Number(part) > 1 ? bookmarkOf(listed.id).guesses : [], props);
   }
   const reading = readings.value[id];
-  if (typeof reading === "string") return <Notice text={`“${title}” cannot be told. ${reading}`} />;
+  if (typeof reading === "string") return <Notice title={`“${title}” cannot be told`} texts={[reading]} />;
   if (reading != null) {
-    const number = step === "end" ? reading.steps.length : Number(step);
-    return <StoryView {...props} listed={listed} reading={reading} number={number} />;
+    const { length } = reading.steps;
+    const number = part === "end" ? length : Number(part || 1);
+    if (reading.steps[number - 1]) return <StoryView {...props} listed={listed} reading={reading} number={number} />;
+    const instead = { href: listed.address, title: `To the start of “${title}”` };
+    return (
+      <AddressNotice mistakes={[`“${title}” has steps 1 to ${length}, and no step “${part}”.`]} instead={instead} />
+    );
   }
   const failure = props.player.failure.value;
-  if (failure !== null) return <Notice text={`The simulator stopped: ${failure}. Reload the page to start again.`} />;
+  if (failure !== null) return <SimulatorFailure reason={failure} />;
   return (
     <StepFrame
       step={listed}
@@ -101,15 +122,6 @@ function simulateIn(engine: Engine): Simulate {
         resolve({ run, film });
       });
     });
-}
-
-function Notice({ text }: { readonly text: string }) {
-  return (
-    <main class="loading">
-      <p role="alert">{text}</p>
-      <a href={links.start}>To the course</a>
-    </main>
-  );
 }
 
 Object.assign(globalThis, { adriftStories: Stories });

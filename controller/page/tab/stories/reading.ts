@@ -29,9 +29,8 @@ export abstract class Reading<Step extends StepWords = StepWords> {
     return phase === "predict" || phase === "act" || (phase === "play" && this.step.predict !== null);
   }
 
-  /** Goes to a step, or to the nearest one that exists. An earlier step that was read is shown at its end. */
-  show(wanted: number): void {
-    const place = Math.max(0, Math.min(this.steps.length - 1, Math.trunc(wanted) || 0));
+  /** Goes to a step. An earlier step that was read is shown at its end. */
+  show(place: number): void {
     if (place === this.place) return;
     const [isBack, isNext] = [place < this.place, place === this.place + 1];
     this.place = place;

@@ -13,11 +13,14 @@ import { Slider } from "./slider.tsx";
 
 const numbers = puzzles.map((_, at) => at + 1);
 
+/** The number of a history in an address. */
+export const historyPattern = /^[1-9]\d{0,14}$/;
+
 /** Shows the history whose number ends the address, or else the first unsolved one. */
 export function Moments({ step, address }: { readonly step: CourseStep; readonly address: string }) {
   const isSolved = (each: number): boolean => stateOfStep(`${step.id} ${each}`) === "passed";
   const unsolved = numbers.find((each) => !isSolved(each));
-  const number = useMemo(() => Number(/\/([1-9]\d{0,14})$/.exec(address)?.[1] ?? unsolved ?? 1), [address]);
+  const number = useMemo(() => Number(address.split("/")[2] || (unsolved ?? 1)), [address]);
   const linkTo = (each: number): string => `${step.address}/${each}`;
   const hasMore = number < puzzles.length;
   useEffect(() => {
