@@ -1,6 +1,13 @@
-/** Plain words for the invariants whose names use a service's own terms. Results in JSON keep the names. */
+/** Plain words for the invariants whose names use the terms of a paper or a service. Results in JSON keep the names. */
 
 const plainWords: ReadonlyMap<string, string> = new Map([
+  ["election safety", "a term has at most one leader"],
+  ["log matching", "logs that share an entry agree on all entries before it"],
+  ["leader completeness", "a new leader has all committed entries"],
+  ["state machine safety", "boards apply only committed entries"],
+  ["exactly once", "a request takes effect only once"],
+  ["a match index is true", "a leader counts only copies that exist"],
+  ["a card of another cluster is kept out", "the data of another cluster is kept out"],
   ["nothing is applied under an old token", "changes of a replaced leader take no effect"],
   ["no number of an entry is missing or repeated", "each change is applied once, and in order"],
   ["a batch gives the state that its leader had", "the log gives the values that the leader had"],

@@ -42,15 +42,16 @@ export class AnswerChecks {
     const text = summaryOf(applied);
     const other = this.#outcomes.get(index);
     if (other !== undefined && other !== text) {
-      const detail = `entry ${index} came to "${text}", elsewhere to "${other}"`;
-      return { invariant: "the same log gives the same answers", detail };
+      const [here, there] = firstDifference(text, other);
+      const detail = `the result of entry ${index} has "${here}" here, but "${there}" on another board`;
+      return { invariant: "the same log gives the same answers", detail, entries: [index] };
     }
     if (other === undefined) {
       this.#outcomes.set(index, text);
       const command = entry.kind === "command" ? decodeCommand(entry.data, entry.index) : null;
       if (command?.kind === "command" && this.#isRefusedWrongly(command, applied)) {
-        const detail = `request ${command.request} of session ${command.session} was refused at entry ${index}`;
-        return { invariant: "a request for which its client waits is executed", detail };
+        const detail = `it refused request ${command.request} of a client, in entry ${index}`;
+        return { invariant: "a request for which its client waits is executed", detail, entries: [index] };
       }
     }
     return applied.kind === "executed" ? this.#checkExecutedOnce(index, applied.session, applied.request) : null;
@@ -70,8 +71,8 @@ export class AnswerChecks {
     if (committedIndex === undefined) return null;
     this.#reads.delete(key);
     if (appliedIndex >= committedIndex) return null;
-    const detail = `it answered as of entry ${appliedIndex}, but ${committedIndex} was committed when it was asked`;
-    return { invariant: "a read sees what was committed before it", detail };
+    const detail = `it answered a read without entry ${committedIndex}, which was committed before the read arrived`;
+    return { invariant: "a read sees what was committed before it", detail, entries: [committedIndex] };
   }
 
   /** Removes a refused read. A repeated request is a new read. */
@@ -111,8 +112,8 @@ export class AnswerChecks {
     }
     const first = requests.get(request);
     if (first !== undefined && first !== index) {
-      const detail = `request ${request} of session ${session} took effect at entries ${first} and ${index}`;
-      return { invariant: "exactly once", detail };
+      const detail = `one request of a client took effect in entry ${first}, and again in entry ${index}`;
+      return { invariant: "exactly once", detail, entries: [first, index] };
     }
     requests.set(request, index);
     forgetOldest(requests, requestsKept);
@@ -127,4 +128,12 @@ const requestsKept = 64;
 function summaryOf({ kind, outcome }: Applied): string {
   const value = outcome.kind === "ok" ? outcome.value : null;
   return `${kind} ${outcome.kind} ${typeof value === "object" ? JSON.stringify(value) : value}`;
+}
+
+/** The first words in which two summaries differ, or else the whole summaries. */
+function firstDifference(one: string, other: string): readonly [string, string] {
+  const wordsOf = (summary: string): readonly string[] => summary.split(/["{}[\],: ]+/);
+  const [ones, others] = [wordsOf(one), wordsOf(other)];
+  const at = ones.findIndex((word, place) => word !== others[place]);
+  return [ones[at] ?? one, others[at] ?? other];
 }

@@ -16,7 +16,7 @@ import { forgetOldest } from "../kernel/forget-oldest.ts";
 import type { LogChecks } from "./log-checks.ts";
 import type { LogMirror } from "./log-mirror.ts";
 import { stateOf } from "./machine-state.ts";
-import { checkConfigurationInForce, type MemberChange } from "./member-change-checks.ts";
+import { checkConfigurationInForce, describeMembers, type MemberChange } from "./member-change-checks.ts";
 import type { Processes } from "./processes.ts";
 import { isQuorum } from "./quorum.ts";
 import type { Situation } from "./situations.ts";
@@ -27,7 +27,7 @@ type Shared = {
   readonly logs: LogChecks;
   readonly processes: Processes;
   readonly situations: Set<Situation>;
-  readonly report: (invariant: string, board: string, detail: string) => void;
+  readonly report: (invariant: string, board: string, detail: string, entries?: readonly LogIndex[]) => void;
 };
 
 const snapshotsKept = 16;
@@ -68,7 +68,12 @@ export class CommitChecks {
     const index = this.#committed.lastIndex;
     const chain = log.chainAt(index);
     if (term > this.#committedInTerm && index > log.baseIndex && chain !== this.#committed.chainAt(index)) {
-      this.#report("leader completeness", board.name, `elected in term ${term} without committed entry ${index}`);
+      this.#report(
+        "leader completeness",
+        board.name,
+        `it leads in term ${term}, but lacks the committed entry ${index}`,
+        [index],
+      );
     }
   }
 
@@ -85,12 +90,14 @@ export class CommitChecks {
   applied(board: SimBoard, entry: Entry): void {
     const process = this.#processes.of(board);
     if (entry.index !== process.appliedIndex + 1) {
-      this.#report("entries are applied in order", board.name, `entry ${entry.index} after ${process.appliedIndex}`);
+      const detail = `it applied entry ${entry.index} right after entry ${process.appliedIndex}`;
+      this.#report("entries are applied in order", board.name, detail, [entry.index, process.appliedIndex]);
     }
     process.appliedIndex = entry.index;
     const differs = this.#logs.logOf(process.member).differsFrom(this.#committed, entry.index);
     if (entry.index > this.#committed.lastIndex || differs) {
-      this.#report("state machine safety", board.name, `applied entry ${entry.index}, which is not the committed one`);
+      const detail = `it applied its entry ${entry.index}, which is not committed`;
+      this.#report("state machine safety", board.name, detail, [entry.index]);
     }
   }
 
@@ -101,7 +108,8 @@ export class CommitChecks {
       this.#report(
         "a snapshot carries the configuration in force",
         board.name,
-        `at ${snapshot.index} it says ${JSON.stringify(snapshot.configuration)}, not ${JSON.stringify(lawful)}`,
+        `its snapshot up to entry ${snapshot.index} has ${describeMembers(snapshot.configuration)} instead of ${describeMembers(lawful)}`,
+        [snapshot.index],
       );
     }
     const state = stateOf(board.replica?.machines ?? null);
@@ -131,7 +139,8 @@ export class CommitChecks {
     const known = this.#committed.lastIndex;
     const common = Math.min(index, known);
     if (log.differsFrom(this.#committed, common)) {
-      this.#report("committed entries are the same everywhere", board.name, `its log differs up to entry ${common}`);
+      const detail = `it commits its log up to entry ${common}, although other entries were committed there`;
+      this.#report("committed entries are the same everywhere", board.name, detail, [common]);
       return;
     }
     if (index > known) this.#newlyCommitted(board, log, index);
@@ -145,7 +154,8 @@ export class CommitChecks {
       this.#report(
         "a leader commits by counting only in its own term",
         board.name,
-        `entry ${index} is of term ${log.termAt(index)}`,
+        `it leads in term ${ledTerm}, and commits entry ${index} of term ${log.termAt(index)}`,
+        [index],
       );
     }
     if (role === "leader" && (log.termAt(this.#committed.lastIndex + 1) ?? ledTerm) < ledTerm) {
@@ -162,10 +172,12 @@ export class CommitChecks {
     };
     if (role === "leader" && !isQuorum(configuration, holds)) {
       const voters = membersOf(configuration);
+      const holders = voters.filter(holds);
       this.#report(
         "what is committed is on the disks of a majority",
         board.name,
-        `committed entry ${index}; of ${voters.join(", ")} only ${voters.filter(holds).join(", ") || "none"} hold it`,
+        `it commits entry ${index}, which only ${holders.length} of ${voters.length} members have saved: ${holders.join(", ") || "none"}`,
+        [index],
       );
     }
     this.#committedInTerm = Math.max(this.#committedInTerm, raft.term);

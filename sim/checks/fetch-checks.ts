@@ -13,7 +13,7 @@ import {
   type ReplicationKind,
   replicationOf,
 } from "../../device/raft/index.ts";
-import type { BrokenInvariant } from "./violation.ts";
+import { type BrokenInvariant, inMs } from "./violation.ts";
 
 /** A board sends no append with pull, and no fetch with push. */
 export function checkKind(message: Message, replication: ReplicationKind): BrokenInvariant | null {
@@ -94,7 +94,7 @@ export class FetchChecks {
     fetches.parked = null;
     fetches.dueAtUs = null;
     if (lateUs <= 0) return null;
-    const detail = `it answers ${to} only ${lateUs} µs after the commit`;
+    const detail = `it answers ${to} only ${inMs(lateUs)} after the commit`;
     return { invariant: "a commit ends the wait of a fetch", detail };
   }
 
@@ -104,7 +104,7 @@ export class FetchChecks {
     const rounds = (last?.rounds ?? 0) + 1;
     this.#preVotes.set(member, { rounds, lastAtUs: clockUs });
     if (rounds <= preVoteRoundsMax) return null;
-    const detail = `it has asked for pre-votes ${rounds} times, but no voter for the leader`;
+    const detail = `it has tried ${rounds} times to be elected, but has asked no board which one leads`;
     return { invariant: "a board without a leader asks around", detail };
   }
 }

@@ -8,6 +8,7 @@ import type { Configuration, Fetch, MemberId, Raft, RaftOptions, Term, TimeUs } 
 import type { PeerMessage } from "../../device/transport/protocol.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import { isQuorum, reachedByQuorum } from "./quorum.ts";
+import { inMs } from "./violation.ts";
 
 /** The heartbeat rounds of one leader in one term. Times are of the leader's clock. */
 type Rounds = {
@@ -175,7 +176,7 @@ export class HeartbeatChecks {
     // The members may have changed since the last reply, and so the majority, even within this batch of inputs.
     this.#extendLease(rounds, raft.id, [...configurations, raft.configuration]);
     if (raft.leaseUntil <= rounds.leaseUntil) return null;
-    return `its lease lasts until ${raft.leaseUntil} by its clock, the answers allow ${rounds.leaseUntil}`;
+    return `its lease lasts ${inMs(raft.leaseUntil - rounds.leaseUntil)} longer than the followers' answers allow`;
   }
 
   /** A board that answered a leader votes for another only after an election timeout, even if it restarted. */
@@ -185,7 +186,7 @@ export class HeartbeatChecks {
     const sinceUs = nowUs - answered.atUs;
     const isSuccessor = this.#successors.get(term)?.has(candidate) ?? false;
     if (isSuccessor || sinceUs >= this.#options.electionTimeoutMinUs) return null;
-    return `it was ready to vote for ${candidate} ${sinceUs} µs after it had answered the leader`;
+    return `it was ready to vote for ${candidate} only ${inMs(sinceUs)} after it had answered the leader`;
   }
 }
 

@@ -89,7 +89,7 @@ export class Invariants {
       logs: this.#logs,
       processes: this.#processes,
       situations: this.situations,
-      report: (invariant, board, detail) => this.report(invariant, board, detail),
+      report: (...broken) => this.report(...broken),
     });
   }
 
@@ -129,12 +129,12 @@ export class Invariants {
   }
 
   /** Records a violation, unless there is one already. */
-  report(invariant: string, board: string, detail: string): void {
-    this.#violation ??= { invariant, board, atUs: this.#nowUs(), detail };
+  report(invariant: string, board: string, detail: string, entries?: readonly LogIndex[]): void {
+    this.#violation ??= { invariant, board, atUs: this.#nowUs(), detail, ...(entries && { entries }) };
   }
 
   #reportIfBroken(board: SimBoard, broken: BrokenInvariant | null): void {
-    if (broken !== null) this.report(broken.invariant, board.name, broken.detail);
+    if (broken !== null) this.report(broken.invariant, board.name, broken.detail, broken.entries);
   }
 
   // Events of boards

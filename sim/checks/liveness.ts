@@ -129,7 +129,9 @@ function pendingIn({ leader, boards }: World): readonly string[] {
     if (raft === null || pending === null) return [`${name} is ${status.role}`];
     const isMember = membersOf(configuration).includes(raft.id);
     const counters = isMember ? { ...raft.pending, ...pending } : { requests: pending.requests };
-    return Object.entries(counters).flatMap(([what, count]) => (count === 0 ? [] : [`${what} of ${name} is ${count}`]));
+    return Object.entries(counters).flatMap(([what, count]) =>
+      count === 0 ? [] : [`${name} has ${inWords(what)}: ${count}`],
+    );
   });
 }
 
@@ -185,8 +187,14 @@ const stepUs = 50_000;
 export function describe(world: World): string {
   const boards = world.boards.map((board) => {
     const { status } = board;
-    if (status === null) return `${board.name} ${board.state}`;
-    return `${status.member} ${board.state} ${status.role} term ${status.term} applied ${status.appliedIndex} of ${status.lastIndex}`;
+    if (status === null) return `${board.name} is ${board.state}`;
+    const { role, term, appliedIndex, lastIndex } = status;
+    return `${board.name} is a ${board.state} ${inWords(role)} in term ${term}, and has applied ${appliedIndex} of ${lastIndex} entries`;
   });
   return boards.join("; ");
+}
+
+/** `bytesInFlight` as `bytes in flight`. */
+function inWords(name: string): string {
+  return name.replaceAll(/[A-Z]/g, (capital) => ` ${capital.toLowerCase()}`);
 }

@@ -133,8 +133,8 @@ export class LogChecks {
   checkDurable(member: MemberId, durableIndex: LogIndex): BrokenInvariant | null {
     const { log } = this.#member(member);
     if (durableIndex <= log.durableIndex) return null;
-    const detail = `it counts on entry ${durableIndex}, its disk holds ${log.durableIndex}`;
-    return { invariant: "a board knows what is on its disk", detail };
+    const detail = `it takes entry ${durableIndex} for saved, but its disk ends at entry ${log.durableIndex}`;
+    return { invariant: "a board knows what is on its disk", detail, entries: [durableIndex, log.durableIndex] };
   }
 
   /** Entries that a follower acknowledges are on its disk and equal to the leader's (§3.5). */
@@ -149,12 +149,12 @@ export class LogChecks {
     // A fetch after an entry that its leader lacks acknowledges nothing, and that entry may be truncated by now.
     if (ifTerm !== null && ![log, leader.log].some((each) => each.termAt(matchIndex) === ifTerm)) return null;
     if (matchIndex > log.durableIndex) {
-      const detail = `it acknowledged entry ${matchIndex}, its disk holds ${log.durableIndex}`;
-      return { invariant: "what is acknowledged is on disk", detail };
+      const detail = `it acknowledged entry ${matchIndex}, but its disk ends at entry ${log.durableIndex}`;
+      return { invariant: "what is acknowledged is on disk", detail, entries: [matchIndex, log.durableIndex] };
     }
     if (ifTerm !== null || leader.savedTerm !== term || !log.differsFrom(leader.log, matchIndex)) return null;
-    const detail = `it acknowledged entry ${matchIndex}, which is not the one of ${to}`;
-    return { invariant: "what is acknowledged is the leader's log", detail };
+    const detail = `it acknowledged entry ${matchIndex}, but the leader ${to} has another entry there`;
+    return { invariant: "what is acknowledged is the leader's log", detail, entries: [matchIndex] };
   }
 
   /** Entries up to a match index are on the follower's disk, unless a later leader replaced them (§3.5). */
@@ -162,8 +162,8 @@ export class LogChecks {
     const { log, savedTerm, hasLostFlush } = this.#member(follower);
     if (hasLostFlush || savedTerm > term) return null;
     if (matchIndex <= log.durableIndex && !log.differsFrom(this.logOf(leader), matchIndex)) return null;
-    const detail = `it counts entry ${matchIndex} for ${follower}, which lacks it`;
-    return { invariant: "a match index is true", detail };
+    const detail = `it counts a copy of entry ${matchIndex} on ${follower}, which lacks it`;
+    return { invariant: "a match index is true", detail, entries: [matchIndex] };
   }
 
   /** Removes entries before `index`. */
@@ -215,8 +215,8 @@ export class LogChecks {
     const other = this.#entries.get(key);
     if (other === undefined) this.#entries.set(key, chain);
     if (other === undefined || other === chain) return null;
-    const detail = `its log up to entry ${entry.index} of term ${entry.term} is unlike another's`;
-    return { invariant: "log matching", detail };
+    const detail = `another board also has an entry ${entry.index} of term ${entry.term}, but their logs differ up to it`;
+    return { invariant: "log matching", detail, entries: [entry.index] };
   }
 
   #member(id: MemberId): SavedLog {
@@ -239,8 +239,9 @@ export class LogChecks {
 function checkPartsAreNeeded(log: LogMirror, { parts }: Save): BrokenInvariant | null {
   const part = parts.find(({ snapshotIndex, snapshotTerm }) => log.termAt(snapshotIndex) === snapshotTerm);
   if (part === undefined) return null;
-  const detail = `it stores a snapshot at ${part.snapshotIndex} to replace a log that agrees with it and ends at ${log.lastIndex}`;
-  return { invariant: "a snapshot keeps a log that agrees with it", detail };
+  const detail = `it replaces its log, which ends at entry ${log.lastIndex}, by a snapshot up to entry ${part.snapshotIndex} that agrees with it`;
+  const entries = [log.lastIndex, part.snapshotIndex];
+  return { invariant: "a snapshot keeps a log that agrees with it", detail, entries };
 }
 
 /** Terms below this fit beside an index in one number. */

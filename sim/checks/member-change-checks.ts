@@ -18,13 +18,13 @@ export function checkMemberChange(
   commitIndex: LogIndex,
 ): BrokenInvariant | null {
   if (before.index > commitIndex) {
-    const detail = `change ${next.index} while ${before.index} is not committed`;
-    return { invariant: "one change of members at a time", detail };
+    const detail = `it changes the members in entry ${next.index}, while the change in entry ${before.index} is not committed`;
+    return { invariant: "one change of members at a time", detail, entries: [next.index, before.index] };
   }
   const promoted = promotedAgainstOperator(before.configuration, next.configuration);
   if (promoted !== undefined) {
-    const detail = `change ${next.index} gives ${promoted} its place back`;
-    return { invariant: "what an operator decided lasts", detail };
+    const detail = `its entry ${next.index} gives ${promoted} the place back that an operator had taken from it`;
+    return { invariant: "what an operator decided lasts", detail, entries: [next.index] };
   }
   const difference = votersReplaced(before.configuration, next.configuration);
   if (difference > 1) {
@@ -74,8 +74,19 @@ export function checkConfigurationInForce(raft: Raft, compacted: Configuration |
   let index = raft.lastIndex;
   while (index > raft.baseIndex && raft.entryAt(index)?.kind !== "configuration") index -= 1;
   const entry = raft.entryAt(index);
-  const latest = JSON.stringify(entry?.kind === "configuration" ? entry.configuration : compacted);
-  const used = JSON.stringify(raft.configuration);
-  if (used === latest) return null;
-  return { invariant: "a board uses the latest configuration in its log", detail: `it uses ${used}, not ${latest}` };
+  const latest = entry?.kind === "configuration" ? entry.configuration : compacted;
+  if (JSON.stringify(raft.configuration) === JSON.stringify(latest)) return null;
+  const detail = `it uses ${describeMembers(raft.configuration)} instead of ${describeMembers(latest)}`;
+  return { invariant: "a board uses the latest configuration in its log", detail };
+}
+
+/** Such as `the voters pi-1, pi-2 (learners: pi-3)`. */
+export function describeMembers(configuration: Configuration | undefined): string {
+  if (configuration === undefined) return "no members";
+  const { voters, votersOutgoing, learners, learnersNext, pinned } = configuration;
+  const groups = { "outgoing voters": votersOutgoing, learners, "future learners": learnersNext, pinned };
+  const others = Object.entries(groups).flatMap(([name, members]) =>
+    members.length === 0 ? [] : [` (${name}: ${members.map(boardOf).join(", ")})`],
+  );
+  return `the voters ${voters.map(boardOf).join(", ")}${others.join("")}`;
 }

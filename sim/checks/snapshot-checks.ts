@@ -1,6 +1,7 @@
 /** Checks snapshot transfers: a follower acknowledges only parts that it has, and gets again those that it lost. */
 
 import type { Fetch, LogIndex, SnapshotPart, SnapshotReply, Term } from "../../device/raft/index.ts";
+import { boardOf } from "../../device/transport/message-codec.ts";
 import { forgetOldest } from "../kernel/forget-oldest.ts";
 import type { BrokenInvariant } from "./violation.ts";
 
@@ -41,7 +42,7 @@ export class SnapshotChecks {
     this.#transfers.set(key, { term, index, needsFirstUs, fetchedIndex });
     // An earlier input of the report's batch may have caused this part.
     if (needsFirstUs === null || (this.#hasBatches && needsFirstUs === this.#nowUs())) return null;
-    const detail = `it sent part ${part} to ${to}, which had reported that it holds none`;
+    const detail = `it sent part ${part + 1} of a snapshot to ${boardOf(to)}, which had reported that it holds no part`;
     return { invariant: "a follower gets the parts that it lacks", detail };
   }
 
@@ -56,7 +57,7 @@ export class SnapshotChecks {
   replied({ from, term, snapshotIndex, heldParts }: SnapshotReply | Fetch): BrokenInvariant | null {
     const saved = this.#savedParts.get(`${from} ${term} ${snapshotIndex}`) ?? 0;
     if (heldParts <= saved) return null;
-    const detail = `it acknowledged ${heldParts} parts of the snapshot at ${snapshotIndex}, but has saved ${saved}`;
+    const detail = `it acknowledged ${heldParts} parts of a snapshot, but has saved ${saved}`;
     return { invariant: "acknowledged parts are of that snapshot", detail };
   }
 

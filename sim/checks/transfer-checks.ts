@@ -43,7 +43,7 @@ export class TransferChecks {
     if (!holdsLease || this.#askedIn.get(id) !== term) return null;
     return {
       invariant: "a leader that hands over has no lease",
-      detail: `it asked a successor to campaign in term ${term}`,
+      detail: `it still relies on its lease, although it has asked a successor to take over from term ${term}`,
     };
   }
 

@@ -121,7 +121,7 @@ export class VoteChecks {
     const detail =
       term < latestTerm
         ? `it sent a message in term ${latestTerm}, but is now in term ${term}`
-        : `in term ${term} it voted for ${vote}, now for ${votedFor ?? "no board"}`;
+        : `it voted for ${vote} in term ${term}, but after its restart it remembers ${votedFor === null ? "no vote" : `a vote for ${votedFor}`}`;
     return { invariant: "a board keeps its promises", detail };
   }
 
@@ -142,7 +142,8 @@ export class VoteChecks {
     const candidacy = this.#candidacyIn(term, member);
     const votes = [...(candidacy?.granted ?? [])].filter((voter) => candidacy?.asked.has(voter));
     if (isQuorum(configuration, (voter) => votes.includes(voter))) return null;
-    const detail = `in term ${term} it requested and received the votes of ${votes.join(", ") || "no board"} since its start`;
+    const nameOf = (voter: MemberId): string => (voter === member ? "its own" : voter);
+    const detail = `it leads in term ${term} with only these votes: ${votes.map(nameOf).join(", ") || "none"}`;
     return { invariant: "a leader has the votes of a majority", detail };
   }
 
@@ -187,8 +188,8 @@ export class VoteChecks {
       if (candidate.index < own.index) this.#situations.add("a shorter log of a later term wins a vote");
       return null;
     }
-    const detail = `its log ends at ${own.index} of term ${own.term}, that of ${votedFor} at ${candidate.index} of term ${candidate.term}`;
-    return { invariant: "votes are for logs that are up to date", detail };
+    const detail = `it votes for ${votedFor}, whose log ends at entry ${candidate.index} of term ${candidate.term}, although its own ends at entry ${own.index} of term ${own.term}`;
+    return { invariant: "votes are for logs that are up to date", detail, entries: [candidate.index, own.index] };
   }
 
   /** A member votes for one candidate in a term (§3.4). */

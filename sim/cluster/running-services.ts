@@ -55,7 +55,7 @@ export class RunningServices {
         boards: world.boards,
         queue: world.queue,
         random,
-        report: (invariant, board, detail) => world.invariants.report(invariant, board, detail),
+        report: (...broken) => world.invariants.report(...broken),
         emit: settings.onEvent,
         record: (event) => settings.record?.(event),
         connect: this.#connector(world, service, service.tcp.networkOf(world, settings.network, fingerprint, random)),

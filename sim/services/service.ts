@@ -61,7 +61,7 @@ export type ServiceWorld<Event = never> = {
   /** The service's own numbers, so that its draws affect no other part. The fork `network` is taken. */
   readonly random: Random;
   /** Reports a broken invariant. */
-  readonly report: (invariant: string, board: string, detail: string) => void;
+  readonly report: (invariant: string, board: string, detail: string, entries?: readonly number[]) => void;
   /** Records an event of the run; `undefined` if the run records none. */
   readonly emit: ((event: Event) => void) | undefined;
   /** Adds an event to the run's history. */

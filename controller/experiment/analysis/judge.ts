@@ -72,6 +72,9 @@ export type Judgement = {
   readonly hardwareFailure?: HardwareFailure;
 };
 
+/** Precedes the demand in a failure of liveness. */
+export const livenessMark = "liveness: ";
+
 /** What every experiment expects. Listed only if a fault did not happen. */
 export const allFaults = "all faults happen";
 
@@ -302,7 +305,7 @@ function failuresOf({ expect, violation, liveness, deaths }: Evidence): readonly
     findings.push({ by: invariant, detail: `${board}: ${detail}`, atUs });
   }
   if (liveness !== null && !mayNotRecover) {
-    findings.push({ by: `liveness: ${liveness.demand}`, detail: liveness.detail, atUs: null });
+    findings.push({ by: livenessMark + liveness.demand, detail: liveness.detail, atUs: null });
   }
   for (const { name, reason, atUs } of deaths) {
     findings.push({ by: "only the experiment stops processes", detail: `${name}: ${reason}`, atUs });

@@ -67,7 +67,7 @@ export class LogChecks {
     const beginning = this.#beginnings.get(token);
     if (beginning === undefined || index < beginning.index) {
       const detail = `it took over the cache at entry ${index} of the log, while the previous leader could still add changes`;
-      this.#report("a new leader has all changes of its predecessors", board, detail);
+      this.#report("a new leader has all changes of its predecessors", board, detail, [index]);
       return;
     }
     const key = firstDifference(beginning.items, itemsOf(copy));
@@ -117,7 +117,7 @@ export class LogChecks {
     const logged = this.#of(token);
     if (token !== this.leader?.token) {
       const detail = `it applied entry ${index} of the log, which came from a board that no longer leads the cache`;
-      this.#report("nothing is applied under an old token", board, detail);
+      this.#report("nothing is applied under an old token", board, detail, [index]);
     }
     if (number !== logged.number + 1) {
       const detail = `it applied its leader's update ${number} after update ${logged.number}`;
@@ -135,7 +135,7 @@ export class LogChecks {
     logged.copies.delete(batch);
     if (key !== undefined) {
       const detail = `the log and the leader disagree about ${describeKey(key)} after entry ${index}`;
-      this.#report("a batch gives the state that its leader had", board, detail);
+      this.#report("a batch gives the state that its leader had", board, detail, [index]);
     }
     this.#checkAnswers(board, index, changes);
   }

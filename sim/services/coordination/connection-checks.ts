@@ -50,19 +50,22 @@ export class ConnectionChecks {
     const keys = isOfChildren ? [`child ${path}`] : [`data ${path}`];
     if (type === eventType.deleted) keys.push(`child ${path}`);
     const fired = keys.filter((key) => this.#watches.delete(key));
-    if (fired.length === 0) this.#wrong("a watch fires once", `event ${type} of ${path}, which it does not watch`);
+    if (fired.length === 0) this.#wrong("a watch fires once", `got an event of ${path}, which it does not watch`);
   }
 
   /** Checks the state that a response shows. */
   response({ zxid }: Response): void {
     if (zxid < this.#seenZxid) {
-      this.#wrong("no client sees an older state than before", `change ${zxid} after ${this.#seenZxid}`);
+      this.#wrong(
+        "no client sees an older state than before",
+        "got an answer that is older than a change that it had already seen",
+      );
     }
     this.#seenZxid = zxid;
     for (const { kind, path, sinceZxid } of this.#watches.values()) {
       const missed = this.#history.firstChange(kind, path, sinceZxid);
       if (missed === null || missed > zxid) continue;
-      const detail = `it sees change ${zxid}, but no event of change ${missed} for its watch on ${path}`;
+      const detail = `can see that ${path} has changed, but its watch has not reported that yet`;
       this.#wrong("an event arrives before any response that shows its change", detail);
     }
   }
@@ -70,13 +73,14 @@ export class ConnectionChecks {
   /** Checks the response to a request, and notes the watch that it has set. */
   answered({ xid, zxid, error }: Response, request: { readonly xid: number; readonly asked: Asked } | undefined): void {
     if (request?.xid !== xid) {
-      this.#wrong("requests are answered in order", `${xid} instead of ${request?.xid ?? "none"}`);
+      const due = request === undefined ? "none" : `that to request ${request.xid}`;
+      this.#wrong("requests are answered in order", `got the answer to its request ${xid} while ${due} was due`);
       return;
     }
     const { asked } = request;
     const synced = this.#syncs.get(xid) ?? 0;
     if (zxid < synced)
-      this.#wrong("after a sync a client sees all earlier changes", `it sees change ${zxid}, but not ${synced}`);
+      this.#wrong("after a sync a client sees all earlier changes", "misses a change from before its sync");
     this.#syncs.delete(xid);
     // Only `exists` also watches a node that does not exist.
     if (!("watch" in asked) || typeof asked.watch !== "boolean" || !asked.watch) return;
@@ -86,6 +90,6 @@ export class ConnectionChecks {
   }
 
   #wrong(invariant: string, detail: string): void {
-    this.#report(invariant, this.#board, `${this.#name}: ${detail}`);
+    this.#report(invariant, this.#board, `its client ${this.#name} ${detail}`);
   }
 }

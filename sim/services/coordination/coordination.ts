@@ -145,7 +145,7 @@ export class Coordination implements ServicePart {
       if (sessionChange?.kind !== "ended") continue;
       const owner = this.participants.find(({ client }) => client.session === sessionChange.session);
       if (owner?.trustsSession(nowUs) !== true) continue;
-      const detail = `the session ${sessionChange.session} of ${owner.name} has expired`;
+      const detail = `it ended the session of the client ${owner.name}, which still relies on it`;
       this.#world.report("no session expires while its client relies on it", board.name, detail);
     }
   }

@@ -1,5 +1,6 @@
 /** The locks that simulated clients believe they hold, and the resources that the locks protect. */
 
+import { indexOfZxid } from "../../../device/machine/tree/index.ts";
 import type { EventQueue } from "../../kernel/queue.ts";
 import type { Report } from "./connection-checks.ts";
 
@@ -49,11 +50,11 @@ export class Locks {
     const isTrusted = isTimely && holder.trustsSession(nowUs);
     for (const [other, otherToken] of lock.holders) {
       if (other === holder || !isTrusted || !other.trustsSession(nowUs)) continue;
-      const detail = `${holder.name} holds ${name} with token ${token}, and ${other.name} with ${otherToken}`;
+      const detail = `${holder.name} holds ${name} with token ${indexOfZxid(token)}, and ${other.name} with token ${indexOfZxid(otherToken)}`;
       this.#report("at most one client holds a lock", holder.board, detail);
     }
     if (isTrusted && token < lock.latestToken) {
-      const detail = `${holder.name} holds ${name} with ${token} after ${lock.latestToken}`;
+      const detail = `${holder.name} holds ${name} with token ${indexOfZxid(token)} after token ${indexOfZxid(lock.latestToken)}`;
       this.#report("fencing tokens increase", holder.board, detail);
     }
     lock.holders.set(holder, token);
@@ -70,7 +71,7 @@ export class Locks {
     const lock = this.#lock(name);
     if (!this.#rules.acceptsToken(token, lock.acceptedToken)) return;
     if (token < lock.acceptedToken) {
-      const detail = `${holder.name} writes with token ${token} after ${lock.acceptedToken}`;
+      const detail = `the client ${holder.name} writes with token ${indexOfZxid(token)}, after a write with the newer token ${indexOfZxid(lock.acceptedToken)}`;
       this.#report("a resource accepts no write of an earlier holder", holder.board, detail);
     }
     lock.acceptedToken = token;

@@ -103,7 +103,7 @@ export const coordinationMutants: readonly Mutant[] = [
     name: "serves-clients-that-are-ahead",
     section: "order",
     consequence: "A client sees an older state than before.",
-    decision: "accepted a client that had seen change {0}, although it had only the changes up to {1} itself",
+    decision: "accepted a client that had seen later changes than it had itself",
     laws: gateway({ isAhead: () => false }),
   },
   {
@@ -153,7 +153,7 @@ export const coordinationMutants: readonly Mutant[] = [
     name: "acts-without-a-token",
     section: "locks",
     consequence: "A holder that stood still continues, and overwrites the work of its successor.",
-    decision: "accepted a write with the lock's token {0}, although it had seen the newer token {1}",
+    decision: "accepted a write with an old token of the lock, although it had seen a newer one",
     laws: service({ resourceRules: { acceptsToken: () => true } }),
   },
   {

@@ -55,19 +55,23 @@ export class TreeChecks {
 
   #checkSession({ session, result, sessionChange }: AppliedStep, tree: Tree, wrong: Wrong): void {
     if (this.#ended.has(session) && !("error" in result)) {
-      wrong("nothing takes effect in a session that has ended", `session ${session}`);
+      wrong("nothing takes effect in a session that has ended", "it carried out a request of such a session");
     }
     if (sessionChange?.kind !== "ended") return;
     this.#ended.add(session);
     const [left] = tree.nodes.ephemeralsOf(session);
-    if (left !== undefined) wrong("an ephemeral node has a live session", `${left} outlives session ${session}`);
+    if (left !== undefined)
+      wrong("an ephemeral node has a live session", `${left} still exists, although its session has ended`);
   }
 
   #checkOwner({ session, result, sessionChange }: AppliedStep, client: string, wrong: Wrong): void {
     if (sessionChange !== null && sessionChange.kind !== "ended") this.#owners.set(sessionChange.session, client);
     const owner = this.#owners.get(session) ?? client;
     if (owner === client || hasFailed(result)) return;
-    wrong("a session acts only through its latest board", `session ${session} has moved from ${client} to ${owner}`);
+    wrong(
+      "a session acts only through its latest board",
+      `it carried out a request through ${client}, but the session has moved to ${owner}`,
+    );
   }
 
   #checkWrites({ session, result, operations }: AppliedStep, wrong: Wrong): void {
@@ -75,14 +79,18 @@ export class TreeChecks {
     for (const { result: done, node } of operations) {
       const { path } = done;
       if (path !== undefined && /\d{10}$/.test(path)) {
-        if (this.#numbered.has(path)) wrong("a sequence number is never used again", path);
+        if (this.#numbered.has(path))
+          wrong("a sequence number is never used again", `it created ${path} a second time`);
         this.#numbered.add(path);
       }
       const number = Number(tagPattern.exec(typeof node?.data === "string" ? node.data : "")?.[1] ?? 0);
       if (number === 0) continue;
       const last = this.#lastWrite.get(session) ?? 0;
       if (number <= last) {
-        wrong("the writes of a session take effect in order, once", `write ${number} after ${last} in ${session}`);
+        wrong(
+          "the writes of a session take effect in order, once",
+          `it applied a client's write ${number} after its write ${last}`,
+        );
       }
       this.#lastWrite.set(session, number);
     }
@@ -94,7 +102,7 @@ export class TreeChecks {
     for (const path of this.#present) {
       const node = tree.nodes.get(path);
       if (node !== undefined && node.czxid !== zxid && node.mzxid !== zxid) continue;
-      wrong("a multi takes effect completely or not at all", `${path} has changed with ${zxid}, which failed`);
+      wrong("a multi takes effect completely or not at all", `a transaction failed, but has changed ${path}`);
     }
   }
 }
