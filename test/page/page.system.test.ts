@@ -357,16 +357,19 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await button(page, "break a rule").click();
     await page.getByText(/^Raft \(\d+\)$/).click();
     await button(page, /counts-itself-before-durable: wrong answer$/).click();
-    const goFromBreachToFailure = async (mutant: string) => {
+    const goToCauseAndBack = async (mutant: string) => {
+      await page.locator(".verdict.invalid", { hasText: `broken rule: ${mutant}` }).waitFor();
+      await page.locator(".wrong-answer li > button", { hasText: mutant }).click();
       await page.locator(".wrong-answer [aria-current=true]", { hasText: mutant }).waitFor();
+      expect(await page.locator(".verdict h2").innerText()).not.toContain("Valid");
       await page.locator(".wrong-answer li > button").first().click();
     };
-    await goFromBreachToFailure("counts-itself-before-durable");
+    await goToCauseAndBack("counts-itself-before-durable");
     await headline(page, "wrong answer").waitFor();
     await button(page, "break a rule").click();
     await page.getByText("The coordination service").click();
     await button(page, /keeps-half-a-multi: broken invariant$/).click();
-    await goFromBreachToFailure("keeps-half-a-multi");
+    await goToCauseAndBack("keeps-half-a-multi");
     await headline(page, "a multi takes effect completely or not at all").waitFor();
     const at = await page.getByRole("slider").getAttribute("aria-valuenow");
     await expect.poll(() => page.url()).toContain(`mutant=keeps-half-a-multi&at=${at}&`);

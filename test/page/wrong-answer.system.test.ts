@@ -26,6 +26,7 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
     await button(page, "break a rule").click();
     await button(page, "A board votes only once in each term.").click();
     await page.locator("[data-machine=pi-2]").getByText("voted: pi-1, pi-3").waitFor();
+    await page.locator(".verdict.invalid", { hasText: "A board votes only once in each term." }).waitFor();
     await findBarriers("the breach");
     for (const answer of ["at pi-1: done", "at pi-3: done", "Both lead in term 1"]) {
       await button(page, "What follows?").click();
@@ -37,6 +38,7 @@ describe.skipIf(lacksBrowser)("the explanation of a wrong answer in a browser", 
     await findBarriers("a broken rule");
     await button(page, "Rule intact").click();
     await page.getByRole("heading", { name: "Valid so far" }).waitFor();
+    await page.getByText("Only pi-1 is elected.").waitFor();
     await page.waitForURL(({ hash }) => hash.includes("timeOut") && !hash.includes("mutant"));
     await page.reload();
     await button(page, "Rule broken").press("Enter");

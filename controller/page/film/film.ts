@@ -155,7 +155,12 @@ export type FilmHeldMessage = {
 };
 
 /** A failure that clients may not have noticed, such as a broken invariant. */
-export type FilmFailure = { readonly atUs: number; readonly text: string };
+export type FilmFailure = {
+  readonly atUs: number;
+  readonly text: string;
+  /** The indexes in the logs that `text` names. */
+  readonly entries?: readonly number[];
+};
 
 /** The part of a film that later events can change. Each update replaces it as a whole. */
 export type FilmSummary = {

@@ -8,7 +8,7 @@ import { showName } from "../../check/history/history.ts";
 import type { Operation } from "../../check/history/operations.ts";
 import type { BoardSpan, Chronicle } from "../../experiment/analysis/chronicle.ts";
 import type { ConcludedRun } from "../../experiment/analysis/conclude.ts";
-import { allFaults, type RunFailure } from "../../experiment/analysis/judge.ts";
+import { allFaults, livenessMark, type RunFailure } from "../../experiment/analysis/judge.ts";
 import { storyOf } from "../../experiment/report/story.ts";
 import type { KnownLoss } from "../../experiment/services/findings.ts";
 import type { ClientEntries } from "./client-entries.ts";
@@ -42,15 +42,23 @@ export function summaryOf(concluded: ConcludedRun, outages: readonly FilmOutage[
     story: storyOf(concluded),
     recoveries,
     contradiction: contradictionOf(concluded),
-    failure: failureOf(judgement.findings, run.durationUs),
+    failure: failureOf(judgement.findings, run.durationUs, run.violation?.entries),
     expectations: isOver ? judgement.expectations.map(({ expects, met, detail }) => ({ expects, met, detail })) : [],
   };
 }
 
 /** The first failure that is independent of the clients. One without a time was found at the end. */
-export function failureOf([finding]: readonly RunFailure[], endUs: number): FilmFailure | null {
+export function failureOf(
+  [finding]: readonly RunFailure[],
+  endUs: number,
+  entries: readonly number[] = [],
+): FilmFailure | null {
   if (finding === undefined) return null;
-  return { atUs: finding.atUs ?? endUs, text: `Broken: “${invariantInWords(finding.by)}”. ${finding.detail}` };
+  const { by, detail, atUs } = finding;
+  const text = by.startsWith(livenessMark)
+    ? `The bench was healed, but this did not come true in time: “${by.slice(livenessMark.length)}”.`
+    : `A check failed: “${invariantInWords(by)}”. ${detail.replace(/\.?$/, ".")}`;
+  return { atUs: atUs ?? endUs, text, entries };
 }
 
 /** Converts operations. Open ones have the outcome `open`. */

@@ -37,7 +37,7 @@ export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
         ) : (
           <>
             <Head player={player} branch={branch} embedded={embedded} onOpen={onOpen} />
-            <Verdict player={player} branch={branch} />
+            <Verdict player={player} branch={branch} embedded={embedded} />
             <Stage player={player} branch={branch}>
               {!player.isRecorded.value && (
                 <Sandbox player={player} branch={branch} embedded={embedded} onOpen={onOpen} />

@@ -13,6 +13,7 @@ import { Gallery } from "./gallery/gallery.tsx";
 import { LogView } from "./log-view/view.tsx";
 import type { PageProps } from "./props.ts";
 import { withExposingExperiments } from "./rules/failing-runs.ts";
+import { breachOf } from "./rules/rule-run.ts";
 import { Rules } from "./rules/rules.tsx";
 import { planSide } from "./sandbox/sides.ts";
 import { ServicePanels } from "./services/panel.tsx";
@@ -45,6 +46,7 @@ const program: Extras = {
   ServicePanels,
   serviceAt,
   withExposingExperiments,
+  breachOf,
   pickEvent,
   explain,
   explainLast,

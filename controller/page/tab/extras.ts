@@ -15,6 +15,7 @@ import type { LogViewProps } from "./log-view/view.tsx";
 import type { Player } from "./player.ts";
 import type { PageProps } from "./props.ts";
 import type { withExposingExperiments } from "./rules/failing-runs.ts";
+import type { breachOf } from "./rules/rule-run.ts";
 import type { planSide } from "./sandbox/sides.ts";
 import type { PanelProps } from "./services/service-panel.ts";
 import type { serviceAt } from "./services/shown-service.ts";
@@ -29,6 +30,7 @@ export type Extras = {
   readonly explain: typeof explain;
   readonly explainLast: typeof explainLast;
   readonly withExposingExperiments: typeof withExposingExperiments;
+  readonly breachOf: typeof breachOf;
   readonly planSide: typeof planSide;
   readonly followBench: typeof followBench;
   readonly drawExplanation: typeof drawExplanation;

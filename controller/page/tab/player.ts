@@ -109,6 +109,7 @@ export class Player {
     } else if (atUs === null && film.summary.failure !== null) {
       this.showSpan(Math.min(this.spanUs.value, this.nowUs.value));
     }
+    this.#seenUs = this.nowUs.value;
   }
 
   /** Shows another run below the current one; `null` ends the comparison. */

@@ -28,8 +28,6 @@ export class UiState {
   readonly screen = signal<ScreenName | WrongAddress | null>(null);
   /** The address of the run that waits behind the screen; `null` before the first run. */
   runHash: string | null = null;
-  /** The run of “break a rule” that goes to the breach as soon as the worker has found it. */
-  seeksCauseOf: object | null = null;
   /** The name of the selected board. */
   readonly selected = signal<string | null>(null);
   /** Increases when the colours change. */

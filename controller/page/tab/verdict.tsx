@@ -1,9 +1,12 @@
 /** The verdict at the shown moment, and what it is based on. */
 
 import type { ComponentChildren } from "preact";
-import { count, grouped } from "../../base/words.ts";
+import { useMemo } from "preact/hooks";
+import { count, grouped, seconds } from "../../base/words.ts";
+import type { FilmFailure } from "../film/film.ts";
 import { openingUs } from "./branch.ts";
-import type { RunProps } from "./props.ts";
+import { extras } from "./extras.ts";
+import type { PageProps, RunProps } from "./props.ts";
 
 /** What is written about a run. */
 type Words = { readonly isInvalid: boolean; readonly title: string; readonly text: ComponentChildren };
@@ -15,9 +18,11 @@ const unchecked: Words = {
   text: "Answers to you are not checked: other programs may write the same keys",
 };
 
-export function Verdict(props: RunProps) {
-  const { isInvalid, title, text } = wordsOf(props);
-  const { mutant } = props.branch.run;
+export function Verdict({ embedded, ...props }: Omit<PageProps, "onOpen">) {
+  const { run } = props.branch;
+  const { mutant } = run;
+  const breach = useMemo(() => extras.value?.breachOf(run, embedded) ?? null, [run, extras.value]);
+  const { isInvalid, title, text } = verdictOf(props, breach);
   return (
     <section class={`verdict ${isInvalid ? "invalid" : ""}`}>
       <h2>{title}</h2>
@@ -33,9 +38,11 @@ export function Verdict(props: RunProps) {
   );
 }
 
-function wordsOf({ player, branch }: RunProps): Words {
+/** @param breach In the run of a rule, it takes the place of the film's failure. */
+export function verdictOf({ player, branch }: RunProps, breach: FilmFailure | null): Words {
   const { summary, operations } = branch.film;
-  const { contradiction, failure, expectations } = summary;
+  const { contradiction, expectations } = summary;
+  const failure = breach ?? summary.failure;
   const nowUs = player.nowUs.value;
   if (contradiction !== null && contradiction.atUs <= nowUs) {
     const show = (): void => {
@@ -58,6 +65,11 @@ function wordsOf({ player, branch }: RunProps): Words {
   const reasons = broken.map(({ expects, detail }) => `${expects}: ${detail}`);
   if (failure !== null && failure.atUs <= nowUs) reasons.unshift(failure.text);
   if (reasons.length > 0) return { isInvalid: true, title: "✕ Invalid", text: reasons.join(" ") };
+  const failedUs = Math.min(...[contradiction, failure].map((each) => each?.atUs ?? Number.POSITIVE_INFINITY));
+  // A failure that the user has seen, or has asked for, is no surprise to keep.
+  if (failedUs <= (branch.run.mutant === null ? player.seenUs : summary.endUs)) {
+    return { isInvalid: false, title: "Before the failure", text: `This run fails at ${seconds(failedUs)}.` };
+  }
   if (isOver && summary.undecided) return { isInvalid: false, title: "? Unknown", text: summary.undecided };
   if (player.live !== null && branch.run.experiment.workload.clients === 0) return unchecked;
   const answers = operations.answersAt(nowUs);

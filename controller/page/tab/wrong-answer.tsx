@@ -41,12 +41,6 @@ function ReachedFailure(props: SentencesProps) {
 export function Sentences({ player, branch, startsClosed = false }: SentencesProps) {
   const { explanation, isFinal } = useExplanation({ player, branch });
   const [isOpen, setOpen] = useState(!startsClosed);
-  useEffect(() => {
-    if (!isFinal || player.ui.seeksCauseOf !== branch.run) return;
-    player.ui.seeksCauseOf = null;
-    const atUs = explanation === null ? null : sentencesOf(explanation)[2]?.atUs;
-    if (atUs != null && !player.isPlaying.value) player.seek(atUs);
-  }, [isFinal]);
   if (explanation === null) return null;
   const nowUs = player.nowUs.value;
   const show = (atUs: number): void => {

@@ -7,10 +7,14 @@ import { type Branch, openingUs } from "../branch.ts";
 import { explain } from "../cause/explanation.ts";
 import { sending } from "../cause/film-event.ts";
 import { answerOf } from "../cause/pick.ts";
+import { chooseColumns } from "../log-view/columns.ts";
+import { logsAt } from "../log-view/state.ts";
 import { filmed, search } from "./failing-runs.fixture.ts";
-import { failingStarts } from "./failing-runs.ts";
+import { entriesToShow, failingStarts } from "./failing-runs.ts";
+import { entriesIn, internals, verdictAt } from "./verdict.fixture.ts";
 
 const renew = "renew the starts: npm run page:failing-starts";
+const phoneColumns = 4;
 const opened = new Map<string, Branch>();
 
 function startOf(mutant: string) {
@@ -45,7 +49,7 @@ test("each mutant has a start, with a wrong answer if a built-in experiment show
 /** The services elect leaders too, but without votes. */
 const isRaftElection = ({ kind, text }: { kind: string; text: string }) => kind === "elected" && text.includes(" vote");
 
-const few = ["takes-half-for-a-majority", "refuses-overtaken-requests"];
+const few = ["takes-half-for-a-majority", "refuses-overtaken-requests", "answers-before-the-event"];
 
 describe.each(inject("isThorough") ? failingStarts : few.map(startOf))("given $mutant", ({ mutant, shows }) => {
   test(`then a click opens a run at the failure (${shows}), which does not happen without the mutant`, () => {
@@ -60,6 +64,22 @@ describe.each(inject("isThorough") ? failingStarts : few.map(startOf))("given $m
     expect(story.findLast((line) => line.atUs <= atUs)?.text).toMatch(words[shows]);
     expect((shows === "wrong answer" ? contradiction : failure)?.atUs).toBeLessThanOrEqual(atUs);
     expect(filmed({ ...run, mutant: null }, atUs).film.summary).toMatchObject({ contradiction: null, failure: null });
+  });
+
+  test("then the verdict states that failure in plain words, with the entries that are drawn", () => {
+    const branch = open(mutant);
+    const { film, run } = branch;
+    const atUs = openingUs(film);
+    const { title, text } = verdictAt(branch, atUs);
+    expect([title, run.mutant]).toEqual(["✕ Invalid", mutant]);
+    expect(verdictAt(branch, 0).title).toBe("Before the failure");
+    expect(film.summary.story.findLast((line) => line.atUs <= atUs)?.text).not.toMatch(internals);
+    if (shows === "wrong answer") return;
+    expect(text).not.toMatch(internals);
+    const marked = entriesToShow(film);
+    expect(new Set(entriesIn(text))).toEqual(new Set(marked));
+    const runs = chooseColumns(logsAt(film, atUs), marked, phoneColumns);
+    expect(marked.filter((index) => !runs.some(({ from, to }) => from <= index && index <= to))).toEqual([]);
   });
 
   test("then the story counts no vote that did not arrive", () => {

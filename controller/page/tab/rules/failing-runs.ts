@@ -1,5 +1,6 @@
 /** Finds a failing run for each mutant, by a search that begins at a known one. */
 
+import type { Film } from "../../film/film.ts";
 import type { FailureKind, RunDescription } from "../../worker/protocol.ts";
 import type { Embedded } from "../embedded.ts";
 import type { Engine } from "../engine.ts";
@@ -36,6 +37,11 @@ export function findFailingRun(
     onProgress({ tried, isOver, run: seed === undefined ? null : { ...run, seed } });
   });
   return end;
+}
+
+/** The entries that the verdict names when a failing run opens. A wrong answer is explained by operations instead. */
+export function entriesToShow({ summary: { contradiction, failure } }: Film): readonly number[] {
+  return contradiction === null ? (failure?.entries ?? []) : [];
 }
 
 /** Adds the experiments that exist only to expose a mutant, so that an address can name them. */

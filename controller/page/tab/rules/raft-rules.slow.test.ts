@@ -4,10 +4,13 @@ import { readOffered } from "../../site.ts";
 import { readUnlisted } from "../../stories/files.ts";
 import { explainRun } from "../../worker/explain.ts";
 import { formatAddress, parseAddress, usualAddress } from "../address.ts";
+import { openingUs } from "../branch.ts";
 import { addressOf, findRun } from "../found-run.ts";
+import { logsAt } from "../log-view/state.ts";
 import { filmed } from "./failing-runs.fixture.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
-import { endUsOf, ruleOfRun, runOfRule } from "./rule-run.ts";
+import { breachOf, counterpartOf, endUsOf, outcomeAt, ruleOfRun, runOfRule, stopsOf } from "./rule-run.ts";
+import { entriesIn, internals, verdictAt } from "./verdict.fixture.ts";
 
 const embedded = { ...readOffered(), unlisted: readUnlisted(), mutants, contained: [] };
 
@@ -62,9 +65,43 @@ describe.each(raftRules)("given the run for $mutant", (rule) => {
     let next = work.next();
     while (next.done !== true) next = work.next();
     expect(next.value).toMatchObject({ kind: "wrong answer", cause: { kind: "rule", name: rule.mutant } });
+    expect(rule.breach.text.split(" ")[0]).toBe(next.value.cause.board);
     // The page opens there, at most one flush and one message later.
     expect(rule.breach.atUs - next.value.cause.atUs).toSatisfy((us) => us >= 0 && us < 2_000);
   });
+
+  test("then the opening verdict names the rule, the board that breaks it, and entries that are marked and drawn", () => {
+    const branch = filmed(runOfRule(rule, true, embedded), endUsOf(rule));
+    const { atUs, view } = rule.breach;
+    const breach = breachOf(branch.run, embedded);
+    const { title, text } = verdictAt(branch, atUs, breach);
+    expect(title).toBe("✕ Invalid");
+    expect(text).toContain(rule.text);
+    expect(verdictAt(branch, atUs - 1, breach).title).toBe("Before the failure");
+    expect(`${text} ${branch.film.summary.story.map((line) => line.text)}`).not.toMatch(internals);
+    expect(entriesIn(text).toSorted()).toEqual(view === "logs" ? rule.entries : []);
+    const drawn = logsAt(branch.film, atUs).flatMap(({ entries }) => entries);
+    expect(drawn.map(({ index }) => index)).toEqual(expect.arrayContaining(entriesIn(text)));
+    for (const [, index, command] of text.matchAll(/entry (\d), (x = \d)/g)) {
+      expect(drawn).toContainEqual(expect.objectContaining({ index: Number(index), command }));
+    }
+  });
+
+  test.each([true, false])(
+    "when the switch is used at any stop (broken: %s), then the text fits that stop",
+    (isBroken) => {
+      const [shown, other] = [isBroken, !isBroken].map((each) =>
+        filmed(runOfRule(rule, each, embedded), endUsOf(rule)),
+      );
+      const texts = stopsOf(rule, shown.film).map((atUs) =>
+        outcomeAt(rule, other, counterpartOf(rule, shown, atUs) ?? openingUs(other.film)),
+      );
+      expect(texts[0]).toContain(isBroken ? "The same moment" : rule.breach.text);
+      expect(texts.at(-1)).toBe(isBroken ? rule.intact : rule.broken);
+      const earlier = other.film.summary.story.filter(({ atUs }) => atUs < rule.breach.atUs).map(({ text }) => text);
+      expect(texts.filter((text) => earlier.includes(text))).toEqual([]);
+    },
+  );
 
   test("when the rule is intact, then the whole run is valid", () => {
     expect(filmed(runOfRule(rule, false, embedded)).film.summary).toMatchObject({ contradiction: null, failure: null });

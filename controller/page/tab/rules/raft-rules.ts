@@ -21,8 +21,8 @@ export type RaftRule = {
   readonly intact: string;
   /** No two rules have the same acts: they identify the intact run. The last one is a read. */
   readonly acts: readonly Act[];
-  /** The index of the entry with x = 2, which the view of logs marks. */
-  readonly index: number;
+  /** The indexes that the view of logs marks: those that `breach` names, or else that of x = 2. */
+  readonly entries: readonly number[];
   /** Default: `quiet`, and 1. */
   readonly experiment?: string;
   readonly seed?: number;
@@ -40,10 +40,10 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "takes-half-for-a-majority",
     text: "Every decision needs more than half of the boards.",
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-1, and read x at pi-2.",
-    breach: { atUs: 1_202_000, view: "logs", text: "pi-1 commits x = 2 with one copy of three: its own." },
+    breach: { atUs: 1_202_000, view: "logs", text: "pi-1 commits entry 3, x = 2, with one copy of three: its own." },
     broken: "pi-1 counts itself as a majority and confirms x = 2. Then pi-2 answers 1.",
     intact: "pi-1 cannot confirm x = 2 alone, so 1 is a correct answer.",
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -60,7 +60,7 @@ export const raftRules: readonly RaftRule[] = [
     breach: { atUs: 102_500, view: "bench", text: "pi-2 has voted for pi-1, and now votes for pi-3 too." },
     broken: "Both lead in term 1, and each confirms its write as entry 2. pi-2 keeps the first, and answers 1.",
     intact: "Only pi-1 is elected. pi-3 refuses x = 2, so 1 is a correct answer.",
-    index: 2,
+    entries: [2],
     acts: [
       at(99, "drop", "pi-1.pi-3"),
       at(99, "drop", "pi-3.pi-1"),
@@ -81,10 +81,10 @@ export const raftRules: readonly RaftRule[] = [
     text: "A board votes only for a log that is at least as new as its own.",
     setting:
       "x is 1. pi-3 is off while you write x = 2. Then the leader loses power, and pi-3 returns and asks for votes.",
-    breach: { atUs: 1_101_400, view: "logs", text: "pi-2 grants its vote, although pi-3 lacks entry 3." },
+    breach: { atUs: 1_101_400, view: "logs", text: "pi-2 votes for pi-3, which lacks entry 3, x = 2." },
     broken: "pi-2 votes for pi-3, which lacks x = 2. pi-3 leads, and answers 1.",
     intact: "pi-2 refuses its vote, and is elected itself. It answers 2.",
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(600, "off", "pi-3"),
@@ -99,10 +99,10 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "answers-before-commit",
     text: "A leader confirms a write only when a majority has it.",
     setting: "x is 1. The leader pi-1 is cut off just before you write x = 2. pi-2 takes over, and you read x there.",
-    breach: { atUs: 750_500, view: "logs", text: "pi-1 applies x = 2, although its entry is not committed." },
+    breach: { atUs: 750_500, view: "logs", text: "pi-1 applies entry 3, x = 2, although no other board has it." },
     broken: "pi-1 confirms x = 2, which no other board has. Then pi-2 answers 1.",
     intact: "pi-1 waits for a second copy and never confirms x = 2, so 1 is a correct answer.",
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -116,12 +116,16 @@ export const raftRules: readonly RaftRule[] = [
     text: "A board saves an entry on its disk before it acknowledges it.",
     setting:
       "x is 1, pi-3 is off, and pi-2 has a slow disk. Just after you write x = 2, the power fails. Only pi-2 and pi-3 return.",
-    breach: { atUs: 800_700, view: "logs", text: "pi-2 acknowledges x = 2 while its disk is still saving it." },
+    breach: {
+      atUs: 800_700,
+      view: "logs",
+      text: "pi-2 acknowledges entry 3, x = 2, while its disk is still saving it.",
+    },
     broken: "pi-2 acknowledges x = 2 at once, so pi-1 confirms it. The power cut erases it, and pi-2 answers 1.",
     intact: "pi-2 is still saving when the power fails. x = 2 is never confirmed, so 1 is a correct answer.",
     // With other seeds, the unsaved entry may survive the power cut.
     seed: 4,
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(600, "off", "pi-3"),
@@ -148,7 +152,7 @@ export const raftRules: readonly RaftRule[] = [
     },
     broken: "pi-1 keeps x = 2 where the others have another entry. It answers 2, and then pi-3 answers 1.",
     intact: "pi-1 finds the mismatch, and replaces x = 2 with the leader's entry. Both answer 1.",
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(700, "split", "pi-1"),
@@ -173,7 +177,7 @@ export const raftRules: readonly RaftRule[] = [
     broken: "pi-1 counts two copies and applies x = 2. It answers 2, and then pi-3 answers 1.",
     intact: "x = 2 is never committed, so no board applies it. Both answer 1.",
     experiment: "one-entry-at-a-time",
-    index: 3,
+    entries: [3],
     acts: [
       ...opening,
       at(700, "split", "pi-1"),
@@ -200,10 +204,14 @@ export const raftRules: readonly RaftRule[] = [
     mutant: "reads-at-an-old-leader-without-asking",
     text: "Before a leader answers a read, it checks that it still leads.",
     setting: "x is 1. The leader pi-1 is cut off, and pi-2 takes over. You write x = 2 at pi-2, and read x at pi-1.",
-    breach: { atUs: 1_600_060, view: "logs", text: "pi-1 answers your read without asking whether it still leads." },
+    breach: {
+      atUs: 1_600_060,
+      view: "logs",
+      text: "pi-1 answers your read without asking whether it still leads, and lacks entry 4, x = 2.",
+    },
     broken: "pi-1 still believes that it leads, and answers 1.",
     intact: "pi-1 cannot reach a majority, so it gives no answer instead of a wrong one.",
-    index: 4,
+    entries: [4],
     acts: [
       ...opening,
       at(700, "cut", "pi-1"),
@@ -217,10 +225,14 @@ export const raftRules: readonly RaftRule[] = [
     text: "A request that a client repeats takes effect only once.",
     setting:
       "The leader copies x = 1, but loses power before it answers. You read 1, and write x = 2. Then your client repeats the unanswered write.",
-    breach: { atUs: 749_550, view: "logs", text: "pi-2 takes the repeated x = 1 for a new request, and applies it." },
+    breach: {
+      atUs: 749_550,
+      view: "logs",
+      text: "pi-2 applies entry 5, x = 1, although it only repeats the request of entry 2.",
+    },
     broken: "pi-2 writes x = 1 a second time, over x = 2, and answers 1.",
     intact: "pi-2 recognises the repeated request and only confirms it. It answers 2.",
-    index: 4,
+    entries: [2, 5],
     acts: [
       at(100, "timeOut", "pi-1"),
       at(400, "drop", "pi-2.pi-1"),

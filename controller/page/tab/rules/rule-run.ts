@@ -1,11 +1,14 @@
 /** Converts between the rules of Raft and their runs. */
 
-import type { Film } from "../../film/film.ts";
+import { seconds } from "../../../base/words.ts";
+import type { Film, FilmFailure } from "../../film/film.ts";
 import type { RunDescription } from "../../worker/protocol.ts";
 import { usualAddress } from "../address.ts";
+import type { Branch } from "../branch.ts";
 import type { Embedded } from "../embedded.ts";
 import { findRun } from "../found-run.ts";
 import type { Player } from "../player.ts";
+import { ownOperations } from "../sandbox/own-operations.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 
 /** The run of a rule, with the paper's Raft. */
@@ -29,8 +32,29 @@ export function endUsOf({ acts }: RaftRule): number {
   return (acts.at(-1)?.atUs ?? 0) + 300_000;
 }
 
-/** Shows the run of a rule at a moment. */
-export function openRule(player: Player, rule: RaftRule, isBroken: boolean, embedded: Embedded, atUs: number): void {
+/**
+ * What the verdict says about the broken run of a rule; `null` for other runs. The simulator's first violation may be
+ * an earlier and harmless effect of the same mutant, which the picture does not show.
+ */
+export function breachOf(run: RunDescription, embedded: Embedded): FilmFailure | null {
+  const rule = run.mutant === null ? null : ruleOfRun(run, embedded);
+  if (rule === null) return null;
+  const { atUs, text } = rule.breach;
+  return {
+    atUs,
+    text: `The boards ignore the rule “${rule.text}” At ${seconds(atUs)}, ${text}`,
+    entries: rule.entries,
+  };
+}
+
+/** Shows the run of a rule at a moment; `null` for that of its wrong answer. */
+export function openRule(
+  player: Player,
+  rule: RaftRule,
+  isBroken: boolean,
+  embedded: Embedded,
+  atUs: number | null,
+): void {
   player.isPlaying.value = false;
   player.compare(null);
   player.showSpan(endUsOf(rule));
@@ -47,4 +71,26 @@ export function stopsOf(rule: RaftRule, { summary, operations }: Film): readonly
     ...[...elections, ...answers].filter(isBetween).sort((a, b) => a - b),
     summary.contradiction?.atUs ?? endUsOf(rule),
   ];
+}
+
+/** What has come of a rule at a moment of its run. */
+export function outcomeAt(rule: RaftRule, branch: Branch, nowUs: number): string {
+  const isBroken = branch.run.mutant !== null;
+  if (stopsOf(rule, branch.film).every((atUs) => atUs <= nowUs)) return isBroken ? rule.broken : rule.intact;
+  if (nowUs !== rule.breach.atUs) return latestOf(branch, nowUs);
+  return isBroken ? `The rule is broken here: ${rule.breach.text}` : "The same moment, with the rule.";
+}
+
+/** The moment at which the switch opens the other run of a rule. The two runs end at different times. */
+export function counterpartOf(rule: RaftRule, branch: Branch, nowUs: number): number | null {
+  if (stopsOf(rule, branch.film).some((atUs) => atUs > nowUs)) return nowUs;
+  return branch.run.mutant === null ? null : endUsOf(rule);
+}
+
+/** The latest news of the client's requests, unless a board was elected since. */
+function latestOf(branch: Branch, nowUs: number): string {
+  const elected = branch.film.summary.story.findLast(({ kind, atUs }) => kind === "elected" && atUs <= nowUs);
+  const own = ownOperations(branch, nowUs).toSorted((one, other) => one.news.atUs - other.news.atUs);
+  const last = own.findLast(({ news }) => news.atUs >= (elected?.atUs ?? 0));
+  return last === undefined ? (elected?.text ?? "") : `You ${last.request} ${last.answer}`;
 }

@@ -1,11 +1,14 @@
 /** The rules that the user can break. The page then opens a run that fails because of that. */
 
+import { effect } from "@preact/signals-core";
 import { useEffect, useState } from "preact/hooks";
 import { count } from "../../../base/words.ts";
+import type { RunDescription } from "../../worker/protocol.ts";
 import { type Embedded, readOffered } from "../embedded.ts";
 import { Dialog } from "../frame/dialog.tsx";
+import type { Player } from "../player.ts";
 import type { PageProps } from "../props.ts";
-import { failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
+import { entriesToShow, failingStarts, findFailingRun, type Progress } from "./failing-runs.ts";
 import type { FailingStart } from "./failing-start.ts";
 import { type RaftRule, raftRules } from "./raft-rules.ts";
 import { openRule } from "./rule-run.ts";
@@ -27,20 +30,13 @@ export function Rules({ player, branch, embedded, onOpen }: PageProps) {
     // Not `embedded`, in which a stored run's experiment replaces the built-in one of the same name.
     return findFailingRun(player.engine, wanted, readOffered(), (now) => {
       setProgress(now);
-      if (now.run === null) return;
-      player.ui.dialog(null);
-      player.isPlaying.value = false;
-      player.showSpan(spanUs);
-      player.compare(null);
-      player.showView("messages");
-      player.ui.seeksCauseOf = now.run;
-      player.open(now.run, null);
+      if (now.run !== null) openFailure(player, now.run);
     });
   }, [wanted]);
   const open = (rule: RaftRule): void => {
     player.ui.dialog(null);
     player.showView(rule.breach.view);
-    player.ui.logFocus.value = { indexes: [rule.index], hidesProgress: true };
+    player.ui.logFocus.value = { indexes: rule.entries, hidesProgress: true };
     openRule(player, rule, true, embedded, rule.breach.atUs);
   };
   const itemOf = ({ name, consequence }: Embedded["mutants"][number]) => {
@@ -101,6 +97,23 @@ export function Rules({ player, branch, embedded, onOpen }: PageProps) {
       })}
     </Dialog>
   );
+}
+
+/** Shows a run at its failure, with the entries that its verdict names. */
+function openFailure(player: Player, run: RunDescription): void {
+  player.ui.dialog(null);
+  player.isPlaying.value = false;
+  player.showSpan(spanUs);
+  player.compare(null);
+  player.open(run, null);
+  const stop = effect(() => {
+    const branch = player.branch.value;
+    if (branch?.run !== run) return;
+    stop();
+    const indexes = entriesToShow(branch.film);
+    player.showView(indexes.length === 0 ? "messages" : "logs");
+    player.ui.logFocus.value = { indexes };
+  });
 }
 
 function statusOf({ tried, isOver, run }: Progress): string {
