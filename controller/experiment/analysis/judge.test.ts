@@ -141,7 +141,7 @@ describe("promises of safety", () => {
     expect({ verdict, findings }).toEqual({ verdict: "invalid", findings: [] });
     expect(expectations[0]).toMatchObject({ outcome: "kept", met: false });
     expect(expectations[0]?.detail).toContain(
-      'pi-1 broke the invariant "election safety". No client noticed. Try other seeds',
+      'pi-1 broke the invariant "a term has at most one leader". No client noticed. Try other seeds',
     );
   });
 
@@ -152,7 +152,7 @@ describe("promises of safety", () => {
       violation,
     });
     expect({ verdict, findings }).toEqual({ verdict: "valid", findings: [] });
-    expect(expectations[0]?.detail).toContain('At 0.01 s pi-1 broke the invariant "election safety".');
+    expect(expectations[0]?.detail).toContain('At 0.01 s pi-1 broke the invariant "a term has at most one leader".');
   });
 
   it("given a broken invariant before any answer, then the promises of safety are undecided", () => {
