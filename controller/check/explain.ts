@@ -3,6 +3,7 @@
 import type { Json } from "../../device/json.ts";
 import { seconds } from "../base/words.ts";
 import { show, showName } from "./history/history.ts";
+import { pollIn } from "./history/log-operations.ts";
 import type { Operation } from "./history/operations.ts";
 
 /**
@@ -59,7 +60,9 @@ export type OperationParts = {
 export function partsOf({ op, key, value, result, outcome }: Operation): OperationParts {
   const valueText = value === undefined || op === "read" || op === "delete" ? null : show(value, textLengthMax);
   const came = outcome === "ok" && result !== undefined && op !== "write" ? show(result, textLengthMax) : null;
-  const question = `${op} ${showName(key)}${valueText === null ? "" : ` ${valueText}`}`;
+  const poll = op === "poll" ? pollIn(value) : null;
+  const argument = poll === null ? valueText : `from offset ${poll.from}`;
+  const question = `${op} ${showName(key)}${argument === null ? "" : ` ${argument}`}`;
   return { question, valueText, resultText: outcome === "info" ? "?" : came };
 }
 

@@ -50,7 +50,7 @@ export class GroupChecks {
           report(
             "a partition has one owner in each generation",
             board,
-            `the consumers ${clientOf(known)} and ${clientOf(owner)} both have partition ${partition} of "${topic}" in the group's assignment ${generation}`,
+            `${consumersOf(known, owner)} both have partition ${partition} of "${topic}" in the group's assignment ${generation}`,
           );
       }
     }
@@ -79,6 +79,12 @@ export class GroupChecks {
       }
     }
   }
+}
+
+/** A consumer that has joined again is a second member. */
+function consumersOf(one: string, other: string): string {
+  const [first, second] = [clientOf(one), clientOf(other)];
+  return first === second ? `two members of the consumer ${first}` : `the consumers ${first} and ${second}`;
 }
 
 /** A member's id without the random part that its coordinator has added. */
