@@ -43,6 +43,11 @@ export class Availability {
     }
   }
 
+  /** The number of operations invoked at `atUs` or later. */
+  countSince(atUs: number): number {
+    return this.#operations.length - this.#firstSince(atUs);
+  }
+
   /** The stalls longer than `longerThanUs`, in the order of time. */
   stalls(longerThanUs: number): readonly Stall[] {
     return this.#gaps()

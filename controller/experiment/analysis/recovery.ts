@@ -12,6 +12,8 @@ export type Recovery = {
   readonly ledAgainUs: number | null;
   /** When a client first got an answer to a request that it sent after the fault; `null` if none did. */
   readonly answeredAgainUs: number | null;
+  /** How many requests the clients sent after the fault. Without any, the lack of an answer shows nothing. */
+  readonly requests: number;
 };
 
 /** The recoveries of a run in chronological order. Faults that begin together share one. */
@@ -21,5 +23,6 @@ export function recoveriesOf(chronicle: Chronicle, availability: Availability): 
     atUs,
     ledAgainUs: ledAgainUs(atUs, chronicle),
     answeredAgainUs: availability.firstAnswerUs(atUs, true),
+    requests: availability.countSince(atUs),
   }));
 }

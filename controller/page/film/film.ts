@@ -177,14 +177,14 @@ export type FilmSummary = {
   readonly boardRoles?: readonly BoardRole[];
   /** What the page shows of a service that has no panel. */
   readonly sections: ByService<Section>;
-  /** The figures of the whole run, if a service has some. */
+  /** The figures of the whole run, if a service has some, or those of a user's whole test. */
   readonly figures?: readonly Figure[];
   /** From when each lost answer counts as lost, by `keyOf` its operation. Only if the answers need not have one order. */
   readonly lost?: Readonly<Record<string, number>> | undefined;
   /** From when a loss is known that the service's settings do not allow, or may not. */
   readonly unexcusedUs?: number | undefined;
   readonly story: readonly StoryLine[];
-  /** What followed each fault. */
+  /** What followed each fault. Empty for a user's test, of which the film is only one run. */
   readonly recoveries: readonly Recovery[];
   readonly contradiction: FilmContradiction | null;
   readonly failure: FilmFailure | null;

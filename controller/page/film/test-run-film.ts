@@ -17,6 +17,7 @@ import type { testDocument } from "../../tester/report/document.ts";
 import { faultLines, reportedStoryOf } from "../../tester/report/reported-story.ts";
 import { flightRemark, lossReasons } from "../../tester/report/story/flight-text.ts";
 import { hasReports, nodeLanesOf, termOf } from "../../tester/report/story/node-lanes.ts";
+import { type TestTotals, testedFigures } from "../../tester/report/tested.ts";
 import { Columns } from "./columns.ts";
 import {
   type FilmContradiction,
@@ -38,12 +39,12 @@ export type TestRecording = {
   readonly events: readonly NodeEvent[];
   /** Ordered by start time. */
   readonly operations: readonly FilmOperation[];
-  readonly verdict: Pick<ReturnType<typeof testDocument>, "promises" | "failure" | "story" | "faults"> & {
-    readonly verdict?: Judged["verdict"];
-    /** Missing in runs of earlier versions. */
-    readonly violation?: RaftViolation | null;
-    readonly explanation?: FailureExplanation | null;
-  };
+  readonly verdict: Pick<ReturnType<typeof testDocument>, "promises" | "failure" | "story"> &
+    TestTotals & {
+      /** Missing in runs of earlier versions. */
+      readonly violation?: RaftViolation | null;
+      readonly explanation?: FailureExplanation | null;
+    };
 };
 
 /** Beyond this limit, the film keeps only the last messages before the contradiction. */
@@ -103,11 +104,8 @@ export function filmOfTestRun(recording: TestRecording): FilmPart {
       roles: [],
       sections: {},
       story: storyOf(recording, contradiction, all.length - shown.length, lastUs),
-      recoveries: verdict.faults.map(({ fromUs }) => {
-        const answers = operations.filter((each) => each.outcome === "ok" && each.fromUs >= fromUs);
-        const first = Math.min(...answers.map(({ toUs }) => toUs ?? endUs));
-        return { atUs: fromUs, ledAgainUs: fromUs, answeredAgainUs: answers.length === 0 ? null : first };
-      }),
+      recoveries: [],
+      figures: testedFigures(verdict),
       contradiction: contradiction && { ...contradiction, messages: explaining },
       failure: failureOf(verdict, lastUs),
       explanation: verdict.explanation,

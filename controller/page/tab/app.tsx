@@ -33,7 +33,7 @@ export function App({ player, embedded, onOpen }: Omit<PageProps, "branch">) {
       {failure !== null && <SimulatorFailure reason={failure} />}
       {branch !== null &&
         (beside !== null && Comparison !== undefined ? (
-          <Comparison player={player} runs={[branch, beside]} />
+          <Comparison player={player} embedded={embedded} runs={[branch, beside]} />
         ) : (
           <>
             <Head player={player} branch={branch} embedded={embedded} onOpen={onOpen} />

@@ -43,7 +43,7 @@ export type Extras = {
 };
 
 /** Two runs, the upper one first. */
-export type ComparisonProps = { readonly player: Player; readonly runs: readonly [Branch, Branch] };
+export type ComparisonProps = Pick<PageProps, "player" | "embedded"> & { readonly runs: readonly [Branch, Branch] };
 
 declare const adriftExtras: Extras;
 

@@ -11,7 +11,7 @@ export type Alignment = {
   /** The moment in each run that is drawn at zero on the axis. */
   readonly zeroUs: Both<number>;
   readonly zeroName: "first fault" | "start";
-  /** What followed the first fault in which the runs can differ; `null` without such a fault. */
+  /** What followed the first fault in which the runs can differ, or else their last common one; `null` without such a fault. */
   readonly recoveries: Both<Recovery | null>;
 };
 
@@ -21,7 +21,10 @@ export function align(runs: Both<Branch>): Alignment {
   const isSameRun = haveSameSetup(one, other);
   const parted = isSameRun ? partedUs(one, other) : 0;
   const fromUs = Number.isFinite(parted) ? parted : 0;
-  const recoveryOf = ({ film }: Branch) => film.summary.recoveries.find(({ atUs }) => atUs >= fromUs) ?? null;
+  const isOwn = ({ atUs }: Recovery): boolean => atUs >= fromUs;
+  const hasOwnFault = runs.some(({ film }) => film.summary.recoveries.some(isOwn));
+  const recoveryOf = ({ film: { summary } }: Branch) =>
+    (hasOwnFault ? summary.recoveries.find(isOwn) : summary.recoveries.at(-1)) ?? null;
   const [a, b] = [recoveryOf(one), recoveryOf(other)];
   const first = isSameRun ? earlierOf(a, b) : null;
   const [zeroA, zeroB] = [first ?? a, first ?? b];
