@@ -89,7 +89,9 @@ function endOf(film: Film, operation: Asked, copies: string | null): string {
     const value = foundText(operation);
     const by = board ?? "The cluster";
     if (isWrite) return `done. ${by} has confirmed it.`;
-    return value === null ? `${by} answers that it has no value.` : `${by} answers ${value}.`;
+    // On a live bench, the user may have written this key with another client.
+    const elsewhere = film.services.length > 0 ? " Redis and ZooKeeper clients have other stores." : "";
+    return value === null ? `${by} answers that it has no value.${elsewhere}` : `${by} answers ${value}.`;
   }
   if (outcome === "failed" && board !== null) {
     return asked === null ? `${board} refuses it.` : `refused. ${whyRefused(film, asked, isWrite, toUs ?? fromUs)}`;
