@@ -1,7 +1,7 @@
 /** Branches: alternative timelines of one run, which differ in the user's acts. */
 
 import { replicationOf, withReplication } from "../../experiment/replication.ts";
-import { Film } from "../film/film.ts";
+import { Film, type FilmSpan } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 
 /** One timeline of a run. */
@@ -30,6 +30,23 @@ export function withOtherReplication({ name: _, ...run }: RunDescription): RunDe
 export function withSummaryOnly({ run, film }: Branch): Branch {
   const { summary } = film;
   return { run, film: Object.assign(new Film(run.bench), { summary }) };
+}
+
+/** When a stored run ends. The simulator can continue it. Infinite for any other run, and after an act of the user. */
+export function storedEndUs({ run: { name, acts, recordedOn, experiment }, film }: Branch): number {
+  if (recordedOn !== undefined) return film.summary.endUs;
+  return name === undefined || acts.length > 0 ? Number.POSITIVE_INFINITY : experiment.durationUs;
+}
+
+/** Whether there are logs to show. A user's nodes have none unless they report them. */
+export function hasLogs({ run, film }: Branch): boolean {
+  return run.recordedOn !== "program" || film.logs.some(({ length }) => length > 0);
+}
+
+/** Whether the run has terms and leaders. A user's nodes have none unless they report them. */
+export function hasRoles({ run, film }: Branch): boolean {
+  const isElecting = ({ state }: FilmSpan): boolean => state === "leader" || state === "candidate";
+  return run.recordedOn !== "program" || film.summary.boards.some((spans) => spans.some(isElecting));
 }
 
 /** How long it takes for a fault's consequences, and for a wrong answer's mark, to become visible. */

@@ -57,6 +57,21 @@ test("given a cut at the present, then the cable is open at once, and the future
   expect(player.branch.value?.film.summary.story.some(({ text }) => text.includes("Cable pi-3 is cut"))).toBe(true);
 });
 
+test("given a stored run, then playing pauses at its end, and can continue past it", () => {
+  const { player, deliver } = startPlayer();
+  player.open({ ...run, name: "stored" }, 9_990_000);
+  deliver();
+  const play = () => {
+    player.isPlaying.value = true;
+    player.tick(100);
+    return [player.nowUs.value, player.isPlaying.value];
+  };
+  expect([play(), play()]).toEqual([
+    [10_000_000, false],
+    [10_025_000, true],
+  ]);
+});
+
 test("given a dead board, then the preview of a cut counts only the running boards", () => {
   const { player, deliver } = startPlayer();
   player.acts.toggleBoard("pi-1", "kill", "start");

@@ -9,7 +9,7 @@ import type { ActName } from "../../experiment/acts.ts";
 import { Film, type FilmPart, type FilmSummary } from "../film/film.ts";
 import type { RunDescription } from "../worker/protocol.ts";
 import { Acts } from "./acts.ts";
-import { type Branch, openingUs, partedUs, setupOf, withSummaryOnly } from "./branch.ts";
+import { type Branch, openingUs, partedUs, setupOf, storedEndUs, withSummaryOnly } from "./branch.ts";
 import type { Explanation } from "./cause/explanation.ts";
 import type { Engine, EngineRun } from "./engine.ts";
 import type { LiveBench } from "./live.ts";
@@ -223,6 +223,15 @@ export class Player {
     const toUs = this.pace?.({ nowUs: fromUs, usualToUs, elapsedMs }) ?? usualToUs;
     this.#restUs = toUs % 1;
     this.#moveTo(Math.floor(toUs));
+    this.#pauseAtEnd(nowUs);
+  }
+
+  /** Pauses where a stored run ends. If the user plays on, the simulator continues it, unless it is a recording. */
+  #pauseAtEnd(beforeUs: number): void {
+    const endUs = this.branch.value === null ? Number.POSITIVE_INFINITY : storedEndUs(this.branch.value);
+    if (this.nowUs.value < endUs || (beforeUs >= endUs && !this.isRecorded.value)) return;
+    this.nowUs.value = endUs;
+    this.isPlaying.value = false;
   }
 
   /** The first election after a cut is shown slowly, once in a tab, so that the user can follow the votes. */

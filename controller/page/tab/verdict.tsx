@@ -44,7 +44,10 @@ export function verdictOf({ player, branch }: RunProps, breach: FilmFailure | nu
   const { contradiction, expectations } = summary;
   const failure = breach ?? summary.failure;
   const nowUs = player.nowUs.value;
-  if (contradiction !== null && contradiction.atUs <= nowUs) {
+  // The tester judges a whole test, so no moment of it is known to be valid.
+  const isTest = branch.run.recordedOn === "program";
+  const judgedUs = isTest ? Number.POSITIVE_INFINITY : nowUs;
+  if (contradiction !== null && contradiction.atUs <= judgedUs) {
     const show = (): void => {
       // The rows mark the answers that contradict each other.
       player.showView("messages");
@@ -60,10 +63,10 @@ export function verdictOf({ player, branch }: RunProps, breach: FilmFailure | nu
     );
     return { isInvalid: true, title: "✕ Invalid", text };
   }
-  const isOver = expectations.length > 0 && nowUs >= branch.run.experiment.durationUs;
+  const isOver = isTest || (expectations.length > 0 && nowUs >= branch.run.experiment.durationUs);
   const broken = isOver ? expectations.filter(({ met }) => met === false) : [];
   const reasons = broken.map(({ expects, detail }) => `${expects}: ${detail}`);
-  if (failure !== null && failure.atUs <= nowUs) reasons.unshift(failure.text);
+  if (failure !== null && failure.atUs <= judgedUs) reasons.unshift(failure.text);
   if (reasons.length > 0) return { isInvalid: true, title: "✕ Invalid", text: reasons.join(" ") };
   const failedUs = Math.min(...[contradiction, failure].map((each) => each?.atUs ?? Number.POSITIVE_INFINITY));
   // A failure that the user has seen, or has asked for, is no surprise to keep.
@@ -77,9 +80,7 @@ export function verdictOf({ player, branch }: RunProps, breach: FilmFailure | nu
   if (lost > 0) return lossWords(answers, lost, (summary.unexcusedUs ?? Number.POSITIVE_INFINITY) > nowUs, isOver);
   const claim = summary.lost === undefined ? "explained by one order" : "none of them lost";
   const text =
-    answers === 0
-      ? "No client has got an answer yet"
-      : `${count(answers, "answer")}${branch.run.recordedOn === "program" ? "" : `, ${claim}`}`;
+    answers === 0 ? "No client has got an answer yet" : `${count(answers, "answer")}${isTest ? "" : `, ${claim}`}`;
   return { isInvalid: false, title: isOver ? "✓ Valid" : "✓ Valid so far", text };
 }
 

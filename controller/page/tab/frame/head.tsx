@@ -3,7 +3,7 @@
 import { useState } from "preact/hooks";
 import type { StoryLine } from "../../../base/story-line.ts";
 import { spanAt } from "../bench/board-state.ts";
-import type { Branch } from "../branch.ts";
+import { type Branch, storedEndUs } from "../branch.ts";
 import type { LiveBench } from "../live.ts";
 import type { Player } from "../player.ts";
 import type { PageProps, RunProps } from "../props.ts";
@@ -58,6 +58,9 @@ function headlineOf({ live, ui, explained, nowUs }: Player, branch: Branch): Pic
   if (present !== null) return { atUs: nowUs.value, text: present };
   if (explained.value !== null) return { atUs: explained.value.chain.event.atUs, text: explained.value.text };
   const line = summary.story.findLast(({ atUs }) => atUs <= nowUs.value);
+  const endUs = storedEndUs(branch);
+  if (nowUs.value >= endUs && line?.kind !== "wrong" && (line?.atUs ?? 0) <= endUs)
+    return { atUs: endUs, text: "The stored run ends here." };
   const operations = ui.view.value === "bench" ? ownOperations(branch, nowUs.value) : [];
   const own = operations
     .map(({ news }) => news)

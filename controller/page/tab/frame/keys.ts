@@ -1,5 +1,6 @@
 /** Keyboard shortcuts, active while no input field has the focus. */
 
+import { hasLogs } from "../branch.ts";
 import { withExtras } from "../extras.ts";
 import type { Player } from "../player.ts";
 import { withSidePlan } from "../sandbox/board-menu.tsx";
@@ -24,6 +25,7 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
   }
   const isImportant = ({ kind }: { readonly kind: string }): boolean =>
     !shiftKey || kind === "elected" || kind === "fault";
+  const canShowLogs = player.branch.value !== null && hasLogs(player.branch.value);
   const actions: { readonly [Key in string]?: () => void } = {
     " ": () => {
       player.isPlaying.value = !player.isPlaying.value;
@@ -36,7 +38,7 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
     "/": () => player.ui.dialog("search"),
     w: () => document.querySelector<HTMLInputElement>(`#${valueFieldId}`)?.focus(),
     p: () => (player.ui.isProjected.value = !player.ui.isProjected.value),
-    l: () => player.showView(player.ui.view.value === "logs" || player.ui.view.value === "both" ? "messages" : "logs"),
+    l: () => player.showView(canShowLogs && !["logs", "both"].includes(player.ui.view.value) ? "logs" : "messages"),
     v: () => player.showView(player.ui.view.value === "bench" ? "messages" : "bench"),
     "?": () => player.ui.dialog("legend"),
     h: () => player.acts.perform("healAll", ""),

@@ -2,7 +2,7 @@
 
 import { font, strokeLine } from "../../diagram/sheet.ts";
 import type { Film, FilmSpan } from "../../film/film.ts";
-import { type Branch, partedUs } from "../branch.ts";
+import { type Branch, partedUs, storedEndUs } from "../branch.ts";
 import { colourOf, type Theme } from "../theme.ts";
 import { ticksOf } from "../time.ts";
 import type { Disconnection } from "./disconnections.ts";
@@ -60,6 +60,9 @@ export function drawOverview(canvas: CanvasRenderingContext2D, view: OverviewVie
   drawBranches(canvas, view, x);
   canvas.strokeStyle = theme.ink;
   canvas.lineWidth = 1.5;
+  const shown = view.branches[view.current];
+  const end = shown === undefined ? width : x(storedEndUs(shown));
+  if (end < width) strokeLine(canvas, { x: end, y: 0 }, { x: end, y: rowsHeight + 14 });
   const left = Math.max(0, x(nowUs - spanUs));
   canvas.strokeRect(left, 2, x(nowUs) - left, rowsHeight + 10);
   canvas.fillStyle = theme.ink;
