@@ -4,6 +4,7 @@ import { fateAt } from "./arrows.ts";
 import type { Arrow, DiagramData } from "./model.ts";
 
 const sentencesMax = 100;
+const bandWords: Readonly<Record<string, string>> = { down: "down", cut: "cut off" };
 
 /** The latest events up to `now`, in their order. */
 export function sentencesOf({ arrows, bands, marks, folds = [] }: DiagramData, now: number): readonly string[] {
@@ -11,10 +12,15 @@ export function sentencesOf({ arrows, bands, marks, folds = [] }: DiagramData, n
   const events = [
     ...sent.map((arrow) => ({ at: Math.min(arrow.end ?? now, now), text: arrowSentence(arrow, now) })),
     ...marks.map(({ row, at, label, look = "event" }) => ({ at, text: `${row}: ${label ?? look}` })),
-    ...bands.flatMap(({ row, start, end, look, label = look }) => [
-      { at: start, text: `${row}: “${label}” begins` },
-      { at: end ?? Number.POSITIVE_INFINITY, text: `${row}: “${label}” ends` },
-    ]),
+    // The name of a look, such as “line”, would say nothing to a listener.
+    ...bands.flatMap(({ row, start, end, look, label = bandWords[look] }) =>
+      label === undefined
+        ? []
+        : [
+            { at: start, text: `${row}: “${label}” begins` },
+            { at: end ?? Number.POSITIVE_INFINITY, text: `${row}: “${label}” ends` },
+          ],
+    ),
     ...folds.map(({ start, label }) => ({ at: start, text: label })),
   ];
   return events
