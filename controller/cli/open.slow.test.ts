@@ -98,6 +98,17 @@ describe("adrift open", () => {
     expect(dataIn("two-runs", "beside").run).toMatchObject({ seed: 2, name: second });
   });
 
+  it.each(["g-set", "cut"])("given a truncated file of a run of %s, then the error names it", async (name) => {
+    const run = join(folder, "runs", readdirSync(join(folder, "runs")).find((each) => each.endsWith(name)) ?? "");
+    for (const file of ["run.json", "verdict.json", ...(name === "cut" ? [] : ["history.jsonl", "events.jsonl"])]) {
+      const whole = readFileSync(join(run, file));
+      writeFileSync(join(run, file), whole.subarray(0, -5));
+      const { status, err } = await adrift(["open", run]);
+      writeFileSync(join(run, file), whole);
+      expect([status, err]).toEqual([64, expect.stringContaining(join(run, file))]);
+    }
+  });
+
   it("given a simulated run of another version, then the page shows its records", async () => {
     const file = join(folder, "runs/latest/run.json");
     writeFileSync(file, JSON.stringify({ ...JSON.parse(readFileSync(file, "utf8")), fingerprint: "another" }));

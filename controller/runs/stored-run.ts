@@ -56,6 +56,8 @@ export function readRunFolder(given: string, base: string): StoredExperiment | S
     const schedule = readJson(path, runFiles.schedule, scheduleSchema);
     return { ...record, path, schedule, transcript: read("transcript") };
   }
+  // The readers of the verdict parse it in different ways, and none of them knows its file.
+  readObject(path, runFiles.verdict);
   const recorded = { path, history: read("history"), events: read("events"), verdict: read("verdict") };
   const input = (file: "bench" | "experiment", name: string): TextFile => ({ name, text: read(file), isStored: true });
   if (record.kind === "program") {
