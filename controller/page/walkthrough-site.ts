@@ -4,8 +4,8 @@ import type { Walkthrough } from "../tester/report/walkthrough/model.ts";
 import { readPageBundle, type Site } from "./bundles.ts";
 import { dataElement, htmlFile } from "./html.ts";
 
-/** Reads the files, with the walkthrough in `index.html`. */
-export async function readWalkthroughPage(walkthrough: Walkthrough): Promise<Site> {
+/** Reads the files, with the walkthrough in `index.html`. @param beside The test to compare it with. */
+export async function readWalkthroughPage(walkthrough: Walkthrough, beside: Walkthrough | null = null): Promise<Site> {
   const index = `<!doctype html>
 <html lang="en">
 <meta charset="utf-8">
@@ -16,6 +16,7 @@ export async function readWalkthroughPage(walkthrough: Walkthrough): Promise<Sit
 <noscript>This page needs JavaScript. The run's report.html does not.</noscript>
 <div id="page"></div>
 ${dataElement("walkthrough", walkthrough)}
+${dataElement("beside", beside)}
 <script src="walkthrough.js"></script>
 </html>
 `;

@@ -8,6 +8,7 @@ import type { Shell } from "../base/shell.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { frameInReport } from "../experiment/report/page-frame.ts";
 import { readSingleFile, readWalkthroughFile } from "../page/single-file.ts";
+import { stepsHtml } from "../tester/report/walkthrough/steps-html.ts";
 import { runFiles } from "./run-files.ts";
 import { readRunFolder, type StoredExperiment, type StoredTestRun } from "./stored-run.ts";
 import { storedWalkthroughOf } from "./tester/stored-walkthrough.ts";
@@ -23,20 +24,21 @@ export async function addPageToReport(folder: string, { err }: Pick<Shell, "err"
     if (!hasHeapFor(copies * (sizeOf(runFiles.events) + sizeOf(runFiles.history)))) throw new HeapFull("The page");
     const stored = readRunFolder(folder, folder);
     if (stored.kind === "schedule") return;
-    replaceFile(file, frameInReport(readFileSync(file, "utf8"), await pageOf(stored)));
+    const walkthrough = stored.kind === "program" ? storedWalkthroughOf(stored) : null;
+    const page = await (walkthrough === null ? timelineOf(stored) : readWalkthroughFile(walkthrough));
+    const still = walkthrough === null ? "" : stepsHtml(walkthrough).text;
+    replaceFile(file, frameInReport(readFileSync(file, "utf8"), page, still));
   } catch (error) {
     err.write(`${file} cannot show the run interactively: ${messageOf(error)}\n`);
   }
 }
 
 /** Imports lazily, since a walkthrough needs none of the simulator's many modules. */
-async function pageOf(stored: StoredExperiment | StoredTestRun): Promise<string> {
+async function timelineOf(stored: StoredExperiment | StoredTestRun): Promise<string> {
   if (stored.kind === "experiment") {
     const { openedRunOf } = await import("./opened-run.ts");
     return readSingleFile(openedRunOf(stored));
   }
-  const walkthrough = storedWalkthroughOf(stored);
-  if (walkthrough !== null) return readWalkthroughFile(walkthrough);
   const { openedTestRunOf } = await import("./tester/opened-test-run.ts");
   return readSingleFile(openedTestRunOf(stored));
 }

@@ -1,11 +1,13 @@
 /** The page of a run with a model file, for each kind of failure. */
 
-import { rmSync } from "node:fs";
+import { realpathSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
-import type { BrowserContextOptions, Page } from "playwright-core";
+import type { BrowserContextOptions, Locator, Page } from "playwright-core";
 import { describe, expect, test } from "vitest";
+import type { Shell } from "../../controller/base/shell.ts";
 import { readWalkthroughPage } from "../../controller/page/walkthrough-site.ts";
+import { siteOf } from "../../controller/runs/serve/site.ts";
 import { readRunFolder } from "../../controller/runs/stored-run.ts";
 import { createModelRuns } from "../../controller/runs/tester/model-runs.fixture.ts";
 import { storedWalkthroughOf } from "../../controller/runs/tester/stored-walkthrough.ts";
@@ -16,7 +18,8 @@ import { usePage } from "./page.fixture.ts";
 import { findTextFlaws, recordCanvasTexts } from "./text-flaws.ts";
 
 const laptop = { width: 1_280, height: 800 };
-/** High enough that the controls, which stick to the window's bottom, lie below all else. */
+const phone = { width: 390, height: 720 };
+/** High enough that nothing has to scroll. */
 const narrow = { width: 390, height: 4_000 };
 
 describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
@@ -65,6 +68,10 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     expect(await textOf(page, "Steps")).toMatch(
       /POST.*loses its power.*to counts\.log at \d+ not flushed: TORN.*n0 starts again/,
     );
+    for (const cause of [/loses its power/, /n0: write \d+ bytes to counts\.log/]) {
+      await button(page, "Previous cause").click();
+      await current(page).getByText(cause).first().waitFor();
+    }
     await (await barrierFinder(page))("a lost write");
     await expectNoFlaws(page);
 
@@ -72,6 +79,21 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     const frame = report.frameLocator("iframe");
     await frame.getByRole("region", { name: "n0 answered" }).getByText('"count"').waitFor();
     await frame.getByText("not flushed: TORN").first().waitFor();
+    expect(await report.title()).toBe("node server.mjs no-flush: invalid");
+
+    await report.setViewportSize(phone);
+    await report.reload();
+    const topOf = async (part: Locator) => (await part.boundingBox())?.y ?? Number.NaN;
+    const failing = frame.locator(".wrong > [aria-current=step]");
+    expect(await topOf(failing)).toBeGreaterThan(await topOf(frame.locator(".columns")));
+    const { y = Number.NaN, height = 0 } = (await failing.boundingBox()) ?? {};
+    expect(y + height).toBeLessThan(Math.min(phone.height, await topOf(frame.locator(".step-controls"))));
+
+    const numberOf = async (step: Locator) => step.locator("b").first().innerText();
+    const failingNumber = await numberOf(failing);
+    await report.emulateMedia({ media: "print" });
+    expect(await numberOf(report.locator(".steps .wrong"))).toBe(failingNumber);
+    expect(await report.locator("body").innerText()).not.toMatch(/call \d|recoveryMs/);
   });
 
   test("given a race, then keys and clicks move through the steps, and the log follows as text", async () => {
@@ -132,7 +154,10 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     const page = await openLatest();
     expect(await current(page).innerText()).toContain('200 {"count":');
     await expectNoFlaws(page);
+    await page.keyboard.press("ArrowRight");
+    const moment = await current(page).locator(".sentence code").first().innerText();
     await page.getByLabel("more steps").click();
+    expect(await current(page).locator(".sentence code").first().innerText()).toBe(moment);
     await page.getByLabel("more steps").blur();
     await expectNoFlaws(page);
   });
@@ -168,6 +193,23 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     expect(await textOf(page, "The model expects")).toBe("The model expects 2");
     expect(await textOf(page, "Steps")).toMatch(/add.*logs counted 1.*n\d → n\d note count: 1.*add_ok value: 1/);
     await expectNoFlaws(page);
+  });
+
+  test("given a failing and a repaired test, then it shows both verdicts and what was tested, and no leader", async () => {
+    await run("race", "--node-count 1 --concurrency 4 --time-limit 3");
+    const failing = realpathSync(join(runs.folder, "runs/latest"));
+    await run("none", "--node-count 1 --nemesis crash --time-limit 6");
+    const files = await siteOf([failing, "latest"], { kind: "simulated", bench: null }, {
+      folder: runs.folder,
+    } as Shell);
+    const page = await site.open(await site.serveSite(files ?? new Map()));
+    expect((await page.getByRole("table").innerText()).replaceAll(/\s+/g, " ")).toMatch(
+      /A: Invalid.*B: Valid.*Command.*race.*--nemesis crash.*Runs.*Requests \d+ in the failing run \d+ Faults 0 .* [1-9]\d*$/,
+    );
+    await button(page, "steps of B").click();
+    await page.getByRole("status").getByText("The model allows every answer.").waitFor();
+    expect(await page.locator("main").ariaSnapshot()).not.toMatch(/leader|“line”|cause/);
+    await (await barrierFinder(page))("two tests");
   });
 
   test("given a valid run, then it shows the faults among some requests", async () => {

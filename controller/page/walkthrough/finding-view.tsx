@@ -1,20 +1,23 @@
 /** The verdict in a sentence, and the wrong answer beside the expected ones. */
 
-import type { Finding, Side, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import type { Finding, Side, Step, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import { sentenceTexts } from "../../tester/report/walkthrough/words.ts";
 import { Diagnosis } from "../run/diagnosis.tsx";
 import { ScrollPane } from "./scroll-pane.tsx";
 
 type FindingProps = Pick<Walkthrough, "verdict"> & {
   readonly finding: Finding;
-  /** The index of the step that went wrong; -1 without one. */
-  readonly wrongAt: number;
+  readonly steps: readonly Step[];
   go(to: number): void;
 };
 
 const kinds = { invalid: "fails", unknown: "stops", valid: "passes" } as const;
 
-export function FindingView({ finding, verdict, wrongAt, go }: FindingProps) {
-  const { headline, remarks, reasons, contrast } = finding;
+export function FindingView({ finding, verdict, steps, go }: FindingProps) {
+  const { headline, contrast } = finding;
+  const remarks = [...sentenceTexts(finding.causes, steps), ...finding.remarks];
+  const reasons = sentenceTexts(finding.reasons, steps);
+  const wrongAt = steps.findIndex(({ role }) => role === "wrong");
   const link = wrongAt !== -1 && (
     <button type="button" class="quiet" onClick={() => go(wrongAt)}>
       Step {wrongAt + 1}

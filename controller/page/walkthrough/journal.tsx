@@ -3,9 +3,9 @@
 import type { ComponentChildren } from "preact";
 import { useLayoutEffect, useRef } from "preact/hooks";
 import type { Step } from "../../tester/report/walkthrough/model.ts";
+import { timeText } from "../../tester/report/walkthrough/words.ts";
 import type { StepsProps } from "./props.ts";
 import { ScrollPane } from "./scroll-pane.tsx";
-import { timeText } from "./words.ts";
 
 type JournalProps = Pick<StepsProps, "steps" | "at"> & {
   readonly title: string;

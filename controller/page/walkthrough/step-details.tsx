@@ -1,9 +1,9 @@
 /** The current step with its whole content, and the request that it answers. */
 
+import { timeText } from "../../tester/report/walkthrough/words.ts";
 import type { StepsProps } from "./props.ts";
 import { ScrollPane } from "./scroll-pane.tsx";
 import { StepSentence } from "./step-list.tsx";
-import { timeText } from "./words.ts";
 
 export function StepDetails({ steps, at }: Pick<StepsProps, "steps" | "at">) {
   const { exchange } = steps[at] ?? {};

@@ -2,10 +2,10 @@
 
 import { useMemo } from "preact/hooks";
 import type { Period, Step, Walkthrough } from "../../tester/report/walkthrough/model.ts";
+import { arrivalOf, waitBefore } from "../../tester/report/walkthrough/words.ts";
 import { Diagram } from "../diagram/diagram.tsx";
 import type { Arrow, Band, DiagramData, Fold, Mark } from "../diagram/model.ts";
 import type { StepsProps } from "./props.ts";
-import { arrivalOf, waitBefore } from "./words.ts";
 
 /** In the diagram's units. */
 const widths = { margin: 0.25, arrow: 0.45, reply: 0.35, wait: 0.5 };

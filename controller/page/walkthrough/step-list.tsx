@@ -2,11 +2,12 @@
 
 import { useLayoutEffect, useMemo, useRef } from "preact/hooks";
 import { count, shortened } from "../../base/words.ts";
+import { backingPartText } from "../../tester/clients/body-text.ts";
 import type { Step, StepLine } from "../../tester/report/walkthrough/model.ts";
+import { remarksOf, timeText, waitBefore } from "../../tester/report/walkthrough/words.ts";
 import { LineText } from "./node-logs.tsx";
 import type { StepsProps } from "./props.ts";
 import { ScrollPane } from "./scroll-pane.tsx";
-import { remarksOf, timeText, waitBefore } from "./words.ts";
 
 const textLengthMax = 200;
 /** The list shows this many lines from each end of a step's log. */
@@ -36,11 +37,14 @@ export function StepList({ steps, at, go }: StepsProps) {
   );
 }
 
-/** Scrolls the list alone. `scrollIntoView` would also move the page, and a report around it. */
-function revealCurrent(pane: HTMLElement | null): void {
-  const current = pane?.querySelector("[aria-current=step]")?.getBoundingClientRect();
-  if (pane === null || current === undefined) return;
+/** Scrolls the list alone, or the columns in a narrow window. `scrollIntoView` would also move a report around the page. */
+function revealCurrent(list: HTMLElement | null): void {
+  const current = list?.querySelector("[aria-current=step]")?.getBoundingClientRect();
+  if (list === null || current === undefined) return;
+  const pane = list.scrollHeight > list.clientHeight ? list : (list.parentElement ?? list);
   const { top, bottom } = pane.getBoundingClientRect();
+  // A user who has scrolled on to the diagram follows the steps there.
+  if (list.getBoundingClientRect().bottom < (top + bottom) / 2) return;
   const margin = 30;
   pane.scrollTop += Math.min(current.top - top - margin, Math.max(0, current.bottom - bottom + margin));
 }
@@ -91,20 +95,21 @@ type SentenceProps = Pick<StepsProps, "steps" | "at"> & { readonly lengthMax?: n
 export function StepSentence({ steps, at, lengthMax = Number.POSITIVE_INFINITY }: SentenceProps) {
   const { from, to, text = "", loss, reply, isOfService } = steps[at] ?? {};
   const remarks = remarksOf(steps, at).map((remark) => shortened(remark, lengthMax));
+  const isWhole = lengthMax === Number.POSITIVE_INFINITY;
+  const cut = (whole: string): string => shortened(isOfService && !isWhole ? backingPartText(whole) : whole, lengthMax);
   return (
     <span class="sentence">
       {to === undefined ? (
         <b>{text}</b>
       ) : (
         <>
-          <b class={isOfService ? "route service" : "route"}>{`${from} → ${to}`}</b>{" "}
-          <code>{shortened(text, lengthMax)}</code>
+          <b class={isOfService ? "route service" : "route"}>{`${from} → ${to}`}</b> <code>{cut(text)}</code>
         </>
       )}{" "}
       {reply && (
         <span class="answer">
           {isOfService ? <code>→&nbsp;</code> : <i>answer </i>}
-          <code>{shortened(reply.text, lengthMax)}</code>
+          <code>{cut(reply.text)}</code>
         </span>
       )}{" "}
       {loss && <b class="damage">lost: {loss}</b>} {remarks.length > 0 && <i>{remarks.join(" · ")}</i>}

@@ -1,5 +1,6 @@
 /** A run as the labs' debugger shows one: what is wrong, the steps, their diagram, and the details and logs of the current step. */
 
+import type { ComponentChildren } from "preact";
 import { useMemo, useRef, useState } from "preact/hooks";
 import type { Trace } from "../../course/trace/trace.ts";
 import type { Step, Walkthrough } from "../../tester/report/walkthrough/model.ts";
@@ -11,26 +12,29 @@ import { StepDetails } from "./step-details.tsx";
 import { StepDiagram } from "./step-diagram.tsx";
 import { StepList } from "./step-list.tsx";
 
-/** Opens at the step that went wrong. */
-export function WalkthroughView({ walkthrough }: { readonly walkthrough: Walkthrough }) {
+type ViewProps = { readonly walkthrough: Walkthrough; readonly children?: ComponentChildren };
+
+/** Opens at the step that went wrong. The children stand at the top. */
+export function WalkthroughView({ walkthrough, children }: ViewProps) {
   const { command, verdict, facts, finding, brief, detailed } = walkthrough;
-  const [isDetailed, setDetailed] = useState(false);
-  const steps = isDetailed ? detailed : brief;
-  const trace = useMemo(() => traceOf(steps), [steps]);
+  const [{ steps, opensAt }, show] = useState({ steps: brief, opensAt: openingOf(brief) });
+  const trace = useMemo(() => traceOf(steps, opensAt), [steps]);
   const cursor = useCursor(trace);
   const { at, go } = cursor;
   const main = useRef<HTMLElement>(null);
   useStepKeys(cursor, main);
-  const wrongAt = steps.findIndex(({ role }) => role === "wrong");
+  const others = steps === brief ? detailed : brief;
+  const showOthers = (): void => show({ steps: others, opensAt: placeOf(steps[at], others) });
   return (
     <main class="walkthrough" ref={main}>
+      {children}
       <header>
         <b>Adrift</b>
         <h1 class={verdict}>{verdict}</h1>
         <code>{command}</code>
         <span>{facts.join(" · ")}</span>
       </header>
-      <FindingView finding={finding} verdict={verdict} wrongAt={wrongAt} go={go} />
+      <FindingView finding={finding} verdict={verdict} steps={steps} go={go} />
       <div class="columns">
         <StepList steps={steps} at={at} go={go} />
         <div class="pictures">
@@ -42,7 +46,7 @@ export function WalkthroughView({ walkthrough }: { readonly walkthrough: Walkthr
       <StepControls cursor={cursor}>
         {detailed.length > brief.length && (
           <label>
-            <input type="checkbox" checked={isDetailed} onChange={() => setDetailed(!isDetailed)} /> more steps
+            <input type="checkbox" checked={steps === detailed} onChange={showOthers} /> more steps
           </label>
         )}
       </StepControls>
@@ -50,13 +54,28 @@ export function WalkthroughView({ walkthrough }: { readonly walkthrough: Walkthr
   );
 }
 
-/** The cursor needs only the causes, and where to open. */
-function traceOf(steps: readonly Step[]): Trace {
-  const unused = { place: null, isMoment: false, panels: [], sides: [], messages: [] };
+function openingOf(steps: readonly Step[]): number {
   const wrongAt = steps.findIndex(({ role }) => role === "wrong");
+  return wrongAt === -1 ? steps.length - 1 : wrongAt;
+}
+
+/** The index of a step among others or, if they lack it, of the last one before it. */
+function placeOf(step: Step | undefined, steps: readonly Step[]): number {
+  const same = steps.findIndex(({ id }) => id === step?.id);
+  return same !== -1 ? same : steps.findLastIndex(({ atUs }) => atUs <= (step?.atUs ?? 0));
+}
+
+/** The cursor needs only where to open, and the causes. In a run without any, it stops at the faults. */
+function traceOf(steps: readonly Step[], opensAt: number): Trace {
+  const unused = { place: null, panels: [], sides: [], messages: [] };
   return {
-    steps: steps.map(({ text, role }) => ({ ...unused, text, isCause: role !== undefined })),
+    steps: steps.map(({ text, kind, role }) => ({
+      ...unused,
+      text,
+      isCause: role !== undefined,
+      isMoment: kind === "fault",
+    })),
     frames: [],
-    opensAt: wrongAt === -1 ? steps.length - 1 : wrongAt,
+    opensAt,
   };
 }

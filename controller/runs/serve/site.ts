@@ -14,16 +14,17 @@ import { storedWalkthroughOf } from "../tester/stored-walkthrough.ts";
 
 /** The page for these runs; `null` after Ctrl-C. A schedule of the core alone has no bench, so its report is the page. */
 export async function siteOf(runs: readonly string[], choice: BenchChoice, shell: Shell): Promise<Site | null> {
+  const folders = runs.map((run) => [run, readRunFolder(run, shell.folder)] as const);
+  const walkthroughs = folders.map(([, kept]) => (kept.kind === "program" ? storedWalkthroughOf(kept) : null));
+  const [first, second] = walkthroughs;
+  if (first != null && second !== null) return readWalkthroughPage(first, second);
   const stored: OpenedRun[] = [];
-  for (const run of runs) {
-    const kept = readRunFolder(run, shell.folder);
+  for (const [run, kept] of folders) {
     if (kept.kind === "schedule") {
       if (runs.length > 1) throw new UserError(`${run} ran the core alone, so it cannot be compared: open it alone.`);
       const content = readFrom(kept.path, runFiles.report);
       return new Map([["index.html", { type: "text/html; charset=utf-8", content }]]);
     }
-    const walkthrough = kept.kind === "program" && runs.length === 1 ? storedWalkthroughOf(kept) : null;
-    if (walkthrough !== null) return readWalkthroughPage(walkthrough);
     const opened = kept.kind === "program" ? openedTestRunOf(kept) : await openStored(kept, run, shell);
     if (opened === null) return null;
     stored.push(opened);

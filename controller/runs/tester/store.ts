@@ -92,11 +92,14 @@ export function storeTestRun(
   };
   for (const event of events) folder.addEvent(event);
   storeWrittenFiles(folder, finished.result.writtenFiles ?? [], shell);
+  const about = inputs.secrets.hideIn(record);
+  // Tests with a model file would otherwise all have the same title.
+  const name = inputs.workload === "model" ? about.words.join(" ") : inputs.name;
   return finishFolder(folder, shell, {
     record,
     history: inputs.workload === "lin-kv" ? registerHistory(calls).events : calls,
     verdict: testDocument(finished),
-    report: renderTestReport(shown, { ...inputs.secrets.hideIn(record), name: inputs.name }),
+    report: renderTestReport(shown, { ...about, name }),
     others: {
       ...(requests !== undefined && { [runFiles.requests]: [requests] }),
       ...(logLines.length > 0 && { [runFiles.logs]: logLines }),

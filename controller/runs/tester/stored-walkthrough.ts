@@ -11,7 +11,7 @@ import type { LogLine } from "../../tester/run/result.ts";
 import { parseLines, type StoredTestRun } from "../stored-run.ts";
 import { withFactsAsFields } from "./earlier-verdict.ts";
 
-type StoredVerdict = Omit<StoredRecords, "command" | "events" | "calls" | "logLines"> &
+type StoredVerdict = Omit<StoredRecords, "command" | "commandLine" | "events" | "calls" | "logLines"> &
   Partial<Pick<ReturnType<typeof testDocument>, "violation">>;
 
 /**
@@ -19,7 +19,7 @@ type StoredVerdict = Omit<StoredRecords, "command" | "events" | "calls" | "logLi
  * Maelstrom's protocol have not failed.
  */
 export function storedWalkthroughOf(testRun: StoredTestRun): Walkthrough | null {
-  const { workload, words } = testRun.record;
+  const { workload, words, commandLine } = testRun.record;
   if (workload !== "model") return null;
   const verdict = parseExact(testRun.verdict) as StoredVerdict;
   const calls = parseLines<Call>(testRun, "history").toSorted((one, other) => one.invokedAtUs - other.invokedAtUs);
@@ -29,5 +29,7 @@ export function storedWalkthroughOf(testRun: StoredTestRun): Walkthrough | null 
   const events = parseLines<NodeEvent>(testRun, "events").toSorted((one, other) => one.atUs - other.atUs);
   if (!events.some(({ kind }) => kind === "starts")) return null;
   const logLines = parseLines<LogLine>(testRun, "logs");
-  return walkthroughOf(withFactsAsFields({ ...verdict, command: words.join(" "), events, calls, logLines }));
+  return walkthroughOf(
+    withFactsAsFields({ ...verdict, command: words.join(" "), commandLine, events, calls, logLines }),
+  );
 }

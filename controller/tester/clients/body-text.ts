@@ -25,9 +25,11 @@ export function responseText(response: Body): string {
   return `${response["status"]} ${contentText(response).trimStart()}`.trimEnd();
 }
 
-/** A command or a reply, with its UUIDs and other long tokens abbreviated. */
+/** A command or a reply, with its script, its UUIDs and other long tokens abbreviated. */
 export function backingPartText(text = ""): string {
-  return printable(text).replaceAll(/\b([\da-f]{4})[\da-f-]{20,}([\da-f]{4})\b/gi, "$1…$2");
+  return printable(text)
+    .replace(/^((?:EVAL|SCRIPT LOAD)\w* ".{31}).{2,}?"(?= \d|$)/, '$1…"')
+    .replaceAll(/\b([\da-f]{4})[\da-f-]{20,}([\da-f]{4})\b/gi, "$1…$2");
 }
 
 /** Where there is little room, the command and its reply share it. */

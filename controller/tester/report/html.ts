@@ -51,10 +51,18 @@ export function renderTestReport(
     ...(realTime === null ? [["fingerprint", result.fingerprint] as const] : []),
     madeAt(startedAt),
   ];
-  const promises = judged.promises.map(({ name, verdict, reason }) => expectationHtml(looks[verdict], name, reason));
-  const orders = judged.promises.flatMap((each) =>
-    each.diagram ? markup`<pre class="scrolled">${each.diagram}</pre>` : [],
+  // The page of a failure with a model file is its best explanation, so it comes first.
+  const isPageFirst = workload === "model" && judged.verdict === "invalid";
+  const promises = judged.promises.map(({ name, verdict, reason, diagram: order }) =>
+    expectationHtml(looks[verdict], name, isPageFirst && order ? "An answer fits no order of the requests." : reason),
   );
+  const orders = judged.promises.flatMap(({ reason, diagram: order }) => {
+    if (!order) return [];
+    const picture = markup`<pre class="scrolled">${order}</pre>`;
+    // Its numbers are not those of the page's steps.
+    const folded = markup`<details><summary>The checker's output, which numbers only the requests</summary><p>${reason}</p>${picture}</details>`;
+    return isPageFirst ? folded : picture;
+  });
   const explanation = testExplanationOf(reported);
   const { advice, messages, steps } = storyOf(reported);
   const { atUs = null, text = "" } =
@@ -64,8 +72,6 @@ export function renderTestReport(
   );
   const figures = markup`<section><h2>Figures</h2>${figuresTable(whole)}</section>`;
   const inputs = lastInputsText(lastInputsOf(result));
-  // The page of a failure with a model file is its best explanation, so it comes first.
-  const isPageFirst = workload === "model" && judged.verdict === "invalid";
   const content = markup`${isPageFirst ? trusted(framePlace) : null}
 <p>${summaryLines(reported).join(" ")}</p>
 ${factsHtml(facts, caveatsOf(whole))}
@@ -109,12 +115,13 @@ function lastErrors({ result: { failure } }: ReportedRun): Markup | null {
 function figuresTable(reported: ReportedRun): Markup {
   const { messagesPerOperation, allMessagesPerOperation, requestLatencyMs, stableLatencyMs, ...counts } =
     figuresOf(reported);
+  const outcomes: Readonly<Record<string, string>> = { fail: "failed", info: "outcome unknown" };
   const inWords = (name: string) => name.replaceAll(/[A-Z]/g, (letter) => ` ${letter.toLowerCase()}`);
   const points = ["median", "p95", "p99", "max"] as const;
   const spread = (name: string, quantiles: Quantiles | null) =>
     quantiles === null ? [] : points.map((point): Row => [`${name}, ${point}`, milliseconds(quantiles[point])]);
   return figuresHtml([
-    ...Object.entries(counts).map(([name, value]): Row => [inWords(name), grouped(value)]),
+    ...Object.entries(counts).map(([name, value]): Row => [outcomes[name] ?? inWords(name), grouped(value)]),
     ["msgs-per-op of servers", String(messagesPerOperation ?? "none")],
     ["msgs-per-op with clients", String(allMessagesPerOperation ?? "none")],
     ...spread("request latency", requestLatencyMs),

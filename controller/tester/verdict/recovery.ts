@@ -1,7 +1,7 @@
 /** Judges whether the nodes have recovered after the last fault. */
 
 import { listed, seconds } from "../../base/words.ts";
-import { broken, type Judged, kept } from "../../check/workloads/calls.ts";
+import { broken, type Call, type Judged, kept, keyOf } from "../../check/workloads/calls.ts";
 import { bodyText } from "../clients/body-text.ts";
 import type { ModelRecovery, Outage, Recovery } from "../clients/ending/parts.ts";
 import { findUnready } from "../clients/readiness.ts";
@@ -12,7 +12,7 @@ import { declarationAdvice, failureText } from "./errors.ts";
 
 const name = "recovery";
 
-const longerAdvice = "If the service needs longer, export recoveryMs from the model file.";
+export const longerAdvice = "If the service needs longer, export recoveryMs from the model file.";
 
 /** `null` if there is nothing to say. @param isDemanded Whether the user has demanded any availability. */
 export function judgeRecovery(run: RecordedRun, workload: Workload, isDemanded: boolean): Finding | null {
@@ -24,12 +24,23 @@ export function judgeRecovery(run: RecordedRun, workload: Workload, isDemanded: 
 }
 
 /** The model's judgement, which also says so if the run has waited in vain for better final reads. */
-export function withWait(judged: Judged, { recovery }: RecordedRun, workload: Workload): Judged {
-  if (recovery?.ofModel?.isOverdue !== true || judged.verdict !== "invalid") return judged;
-  return {
-    ...judged,
-    reason: `${judged.reason} The final reads were repeated for ${limitOf(workload)}. ${longerAdvice}`,
-  };
+export function withWait(judged: Judged, run: RecordedRun, workload: Workload): Judged {
+  if (run.recovery?.ofModel?.isOverdue !== true || judged.verdict !== "invalid") return judged;
+  const wrong = judged.calls[judged.deadEnd?.wrong ?? -1];
+  const advice = wrong === undefined || mayStillAgree(wrong, run) ? ` ${longerAdvice}` : "";
+  return { ...judged, reason: `${judged.reason} The final reads were repeated for ${limitOf(workload)}.${advice}` };
+}
+
+/** Whether more time might put a final read right: another node has a different answer, and this one has lost no write. */
+export function mayStillAgree(
+  wrong: Call,
+  { calls, diskStops = [] }: Pick<RecordedRun, "calls" | "diskStops">,
+): boolean {
+  const alike = calls.filter(({ isFinal, request }) => isFinal && keyOf(request) === keyOf(wrong.request));
+  const answers = new Set(alike.map(({ answer }) => bodyText(answer ?? {}, Number.POSITIVE_INFINITY)));
+  return (
+    wrong.isFinal && answers.size > 1 && !diskStops.some(({ node, damaged }) => node === wrong.node && damaged > 0)
+  );
 }
 
 /** For a built-in workload. Nodes that never answer again may have lost anything. */

@@ -2,6 +2,7 @@
 
 import { seconds, shortened } from "../../../base/words.ts";
 import { backingPartText } from "../../clients/body-text.ts";
+import { isReadOnly } from "./service-effects.ts";
 import { kindOf, type ServiceExchange } from "./service-exchanges.ts";
 
 const commandLengthMax = 60;
@@ -58,8 +59,7 @@ function redelivery(first: ServiceExchange, later: readonly ServiceExchange[]): 
 function resend(first: ServiceExchange, later: readonly ServiceExchange[]): string | null {
   const { node, message, flights } = first;
   const { type, command = "", reply } = message;
-  const isRead = /^(?:[HM]?GET|[LZ]RANGE|exists|fetch)/i.test(command);
-  if (isRead || reply === undefined || flights.at(-1)?.arrivedUs !== null) return null;
+  if (isReadOnly(message) || reply === undefined || flights.at(-1)?.arrivedUs !== null) return null;
   // The next process of that node has other reasons to send it.
   if (flights.some(({ lost }) => lost === "dead receiver")) return null;
   const again = later.find((each) => each.message.command === command && kindOf(each) === kindOf(first));

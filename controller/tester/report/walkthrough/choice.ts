@@ -3,13 +3,16 @@
 import type { Call } from "../../../check/workloads/calls.ts";
 import type { NodeFault } from "../../plan/faults/kinds.ts";
 import { spanOf } from "../../verdict/answers.ts";
+import { type Causes, causesOf, undecidedOf } from "./causes.ts";
 import { isStopOf } from "./fault-steps.ts";
-import { type Focus, isSameCall } from "./focus.ts";
+import type { Focus } from "./focus.ts";
 import type { StoredRecords } from "./model.ts";
 
 export type Choice = {
   readonly calls: readonly Call[];
   readonly faults: readonly NodeFault[];
+  /** They are among the calls and faults, and their other steps must be shown too. */
+  readonly causes: Causes;
   /** Whether routine messages between nodes are left out. */
   readonly isBrief: boolean;
 };
@@ -24,18 +27,21 @@ const detailedCallsMax = 200;
 export function chooseBrief(records: StoredRecords, focus: Focus): Choice {
   const calls = records.calls.filter(({ invokedAtUs }) => invokedAtUs <= focus.endUs);
   const faults = records.faults.filter(({ fromUs }) => fromUs <= focus.endUs);
-  if (focus.kind === "none") return { calls: sampleOf(calls, faults), faults, isBrief: true };
+  const causes = causesOf(records, focus);
+  if (focus.kind === "none") return { calls: sampleOf(calls, faults), faults, causes, isBrief: true };
   const generated = calls.filter(({ isFinal }) => !isFinal);
   const isSmall = generated.length <= smallRunMax;
-  const chosen = [...new Set([...focus.calls, ...(isSmall ? generated : []), ...relatedCalls(calls, focus)])];
-  return { calls: chosen, faults: isSmall ? faults : faultsAround(chosen, faults, records), isBrief: true };
+  const related = focus.kind === "answer" ? undecidedOf(records, focus) : relatedCalls(calls, focus);
+  const chosen = [...new Set([...focus.calls, ...causes.calls, ...(isSmall ? generated : []), ...related])];
+  const near = isSmall ? faults : [...new Set([...faultsAround(chosen, faults, records), ...causes.faults])];
+  return { calls: chosen, faults: near, causes, isBrief: true };
 }
 
 /** Adds all faults, and the calls just before the failure, or the first ones of a run without failure. */
 export function chooseDetailed({ calls, faults }: StoredRecords, { kind, endUs }: Focus, brief: Choice): Choice {
   const before = calls.filter(({ invokedAtUs }) => invokedAtUs <= endUs);
   const nearest = kind === "none" ? before.slice(0, detailedCallsMax) : before.slice(-detailedCallsMax);
-  return { calls: [...new Set([...brief.calls, ...nearest])], faults, isBrief: false };
+  return { calls: [...new Set([...brief.calls, ...nearest])], faults, causes: brief.causes, isBrief: false };
 }
 
 /** The first and the last calls, and the first in each fault. */
@@ -45,11 +51,9 @@ function sampleOf(calls: readonly Call[], faults: readonly NodeFault[]): readonl
 }
 
 /** Calls that the verdict does not name, although they may have caused the failure. */
-function relatedCalls(calls: readonly Call[], { kind, node, promise, wrong: [wrong] }: Focus): readonly Call[] {
+function relatedCalls(calls: readonly Call[], { kind, node, wrong: [wrong] }: Focus): readonly Call[] {
   const atNode = calls.filter((call) => call.node === node);
   if (wrong === undefined) return atNode.slice(-relatedMax);
-  if (kind === "answer")
-    return calls.filter((call) => promise?.deadEnd?.undecided.some((each) => isSameCall(each, call)));
   const earlier = atNode.filter((call) => call.invokedAtUs <= wrong.invokedAtUs && call !== wrong);
   if (kind === "hang") return earlier.slice(-relatedMax);
   // The last success of this kind of request, and the failure that followed it.

@@ -5,6 +5,7 @@ import type { NodeFault } from "../../plan/faults/kinds.ts";
 import type { DiskStop } from "../../world/disk/node-directory.ts";
 import { isOfSocket } from "../../world/sockets/payload.ts";
 import { diskLines } from "../disk-story.ts";
+import { faultId } from "./ids.ts";
 import type { Period, Places, Step, StoredRecords } from "./model.ts";
 
 /** A stop at a file operation happens during a turn, and is recorded as a fault when that has ended. */
@@ -38,12 +39,28 @@ export function faultSteps(
       ...targets.flatMap((target) => nodes.filter((node) => isAt(node, target, nodes))),
       ...nodes,
     ];
-    const common = { from, remarks: [], role: "cause" } as const;
     const files = diskStops.filter((stop) => isStopOf(fault, stop)).flatMap(diskLines);
     const remarks = hasSockets ? (socketRemarks[kind] ?? []) : [];
     return [
-      { ...common, atUs: fromUs, kind: "fault", text, label: kind.replace("-cut", " cut"), files, remarks },
-      { ...common, atUs: toUs, kind: "heal", text: endText, label: endLabels[kind] ?? `${kind} ends` },
+      {
+        id: faultId(fault),
+        from,
+        atUs: fromUs,
+        kind: "fault",
+        text,
+        label: kind.replace("-cut", " cut"),
+        files,
+        remarks,
+      },
+      {
+        id: faultId(fault, "heal"),
+        from,
+        atUs: toUs,
+        kind: "heal",
+        text: endText,
+        label: endLabels[kind] ?? `${kind} ends`,
+        remarks: [],
+      },
     ];
   });
 }

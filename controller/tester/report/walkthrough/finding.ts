@@ -7,11 +7,14 @@ import { isHttpRequest } from "../../../check/workloads/http-calls.ts";
 import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import { bodyText } from "../../clients/body-text.ts";
 import { isClient } from "../../clients/clients.ts";
-import { answerText } from "./call-steps.ts";
+import { longerAdvice, mayStillAgree } from "../../verdict/recovery.ts";
+import { answerText, isRead } from "./call-steps.ts";
+import { lastChangeOf, undecidedOf } from "./causes.ts";
 import type { Choice } from "./choice.ts";
 import { markDifferences } from "./differences.ts";
 import type { Focus } from "./focus.ts";
-import type { Contrast, Finding, StoredRecords } from "./model.ts";
+import { callId, sentence } from "./ids.ts";
+import type { Contrast, Finding, Sentence, StoredRecords } from "./model.ts";
 import { isRuntimeFrame } from "./step-logs.ts";
 
 const requestLengthMax = 80;
@@ -31,16 +34,38 @@ export function findingOf(
   const messages = services.length === 0 ? "some messages between nodes" : "some messages of nodes";
   return {
     ...words,
+    causes: brief.causes.sentences,
     remarks: [
       ...words.remarks,
       ...circumstances(records, focus, brief, services),
       ...omissions(records, focus, brief, omitsMessages ? [messages] : []),
     ],
-    reasons: deciding.map(({ name, reason }) => `${name}: ${reason}`),
+    reasons: deciding.flatMap((promise) =>
+      promise === focus.promise && focus.kind === "answer" && promise.deadEnd !== undefined
+        ? reasonsOfAnswer(records, focus)
+        : [[`${promise.name}: ${promise.reason}`]],
+    ),
   };
 }
 
-type Words = Omit<Finding, "reasons">;
+/** The checker's own reason numbers the calls, and not the steps. */
+function reasonsOfAnswer(records: StoredRecords, focus: Focus): readonly Sentence[] {
+  const change = lastChangeOf(focus);
+  const at = (call: Call) => ({ step: callId(call) });
+  const open = undecidedOf(records, focus).filter((call) => !isRead(call));
+  return focus.wrong.flatMap((wrong) => [
+    sentence`No order of the requests, one at a time, gives the answer of step ${{ step: callId(wrong, "ending") }}.`,
+    ...(change
+      ? [
+          sentence`In the order that comes closest, the request of step ${at(change)} is the last that changes the model's state.`,
+        ]
+      : []),
+    ...open.map((call) => sentence`The answer is wrong whether or not the request of step ${at(call)} took effect.`),
+    ...(mayStillAgree(wrong, records) ? [[longerAdvice]] : []),
+  ]);
+}
+
+type Words = Omit<Finding, "causes" | "reasons">;
 
 function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: readonly Judged[]): Words {
   const { kind, node, promise, endUs } = focus;
@@ -58,7 +83,10 @@ function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: rea
   const request = bodyText(call.request, requestLengthMax);
   if (kind === "answer") {
     const contrast = contrastOf(call, promise);
-    const remarks = contrast.expected === null ? [promise.reason] : [];
+    const remarks =
+      contrast.expected !== null
+        ? []
+        : [promise.deadEnd ? "The model does not allow this request here." : promise.reason];
     return { headline: `${node} gave a wrong answer to ${request}`, remarks, contrast };
   }
   if (kind === "hang") {
@@ -115,11 +143,11 @@ function circumstances(
     isAfterFaults && calmUs > 0 && `This final read was still wrong ${seconds(calmUs)} after the last fault.`,
     kind !== "none" && faults.length === 0 && "There was no fault.",
     // Nodes with a backing service need not talk to each other.
-    services.length === 0 ? silenceOf(records, focus) : records.advice,
+    services.length > 0 ? records.advice : brief.causes.fileSteps.length === 0 && silenceOf(records, focus),
     isRace && "Some requests overlap, and no order of them, one at a time, gives these answers.",
     records.time === "real" && isHttp && "In real time, the traffic between servers is not recorded.",
   ];
-  return sentences.filter((sentence): sentence is string => Boolean(sentence));
+  return sentences.filter((text): text is string => Boolean(text));
 }
 
 function omissions(

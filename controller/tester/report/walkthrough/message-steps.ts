@@ -18,12 +18,13 @@ import { answerText, labelOf, textLengthMax } from "./call-steps.ts";
 import type { Choice } from "./choice.ts";
 import { type Candidate, candidatesOf, exchangesOf, isReply } from "./exchanges.ts";
 import type { Focus } from "./focus.ts";
+import { flightId } from "./ids.ts";
 import type { Step, StoredRecords } from "./model.ts";
 
 /** Of a flood, only the end is searched. */
 const flightsMax = 60_000;
 const exchangesMax = { ofLowScore: 10, brief: 16, detailed: 250 };
-const weights = { duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -6 };
+const weights = { isCause: 100, duringCall: 4, sharesWord: 3, lost: 2, isNew: 2, atFailedNode: 1, servesOtherCall: -6 };
 /** Neither a routine message during a call nor one among many of its kind is worth a step, unless there is little else. */
 const briefScoreMin = 5;
 const rankPenaltyMax = 4;
@@ -44,8 +45,10 @@ export function messageSteps(
   const flights = all.filter(({ by, message }) => isNode(by) && isNode(message.dest)).slice(-flightsMax);
   const timesUs = anchors.map(({ atUs }) => atUs).sort((one, other) => one - other);
   const scoreOf = scoring(records, focus, choice, all);
+  const isCause = ({ first, reply = first }: Candidate): boolean =>
+    [first, reply].some((flight) => choice.causes.ids.has(flightId(flight)));
   const ranked = candidatesOf(exchangesOf(flights.filter((flight) => !choice.isBrief || !isTcpDetail(flight))), timesUs)
-    .map((candidate) => ({ candidate, score: scoreOf(candidate) }))
+    .map((candidate) => ({ candidate, score: scoreOf(candidate) + (isCause(candidate) ? weights.isCause : 0) }))
     .sort((one, other) => other.score - one.score || other.candidate.lastUs - one.candidate.lastUs);
   const isWorthShowing = (score: number, place: number): boolean =>
     score >= briefScoreMin || (score > 0 && place < exchangesMax.ofLowScore);
@@ -130,6 +133,7 @@ function textOf(flight: Flight): string {
 export function stepOf(flight: ShownFlight): Step {
   const { atUs, by, message, arrivedUs, lost } = flight;
   return {
+    id: flightId(flight),
     atUs,
     kind: isReply(flight) ? "reply" : "message",
     from: by,

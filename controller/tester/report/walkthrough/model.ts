@@ -3,15 +3,17 @@
 import type { NodeEvent } from "../../../../sim/nodes/nodes.ts";
 import type { VerdictName } from "../../../check/check.ts";
 import type { Call, Judged } from "../../../check/workloads/calls.ts";
-import type { NodeFault } from "../../plan/faults/kinds.ts";
 import type { LogLine } from "../../run/result.ts";
 import type { RunSize } from "../../shrink/variant.ts";
 import type { DiskStop } from "../../world/disk/node-directory.ts";
 import type { DiskLine } from "../disk-story.ts";
+import type { TestTotals } from "../tested.ts";
 
 /** What the folder of a run has. Runs of earlier releases lack the optional fields. */
-export type StoredRecords = {
+export type StoredRecords = TestTotals & {
+  /** That of the nodes, and that of the whole test. */
   readonly command: string;
+  readonly commandLine?: string;
   /** Ordered by time. */
   readonly events: readonly NodeEvent[];
   readonly calls: readonly Call[];
@@ -19,14 +21,11 @@ export type StoredRecords = {
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
   readonly failure: StoredFailure | null;
-  readonly faults: readonly NodeFault[];
   readonly seed: number;
   readonly time: "virtual" | "real";
   readonly advice?: string | null;
   readonly diskStops?: readonly DiskStop[];
   readonly shrunkFrom?: RunSize | null;
-  /** Those of the test. */
-  readonly runs?: number;
 };
 
 /** See `LastInputs`. */
@@ -42,6 +41,8 @@ export type Walkthrough = {
   readonly verdict: VerdictName;
   /** Such as `3 nodes`. */
   readonly facts: readonly string[];
+  /** What the whole test has tried, for a comparison with another. */
+  readonly tested: readonly { readonly label: string; readonly text: string }[];
   readonly nodes: readonly string[];
   /** The backing services whose traffic is recorded. */
   readonly services: readonly string[];
@@ -60,12 +61,19 @@ export type Places = Pick<Walkthrough, "nodes" | "services">;
 /** What the verdict rests on. */
 export type Finding = {
   readonly headline: string;
-  /** Sentences that are always shown. */
+  /** How the marked steps have led to the failure. These and the remarks are always shown. */
+  readonly causes: readonly Sentence[];
   readonly remarks: readonly string[];
-  /** The words of the terminal. */
-  readonly reasons: readonly string[];
+  /** Why the verdict is what it is. */
+  readonly reasons: readonly Sentence[];
   readonly contrast: Contrast | null;
 };
+
+/** Texts, and the steps whose numbers stand between them. */
+export type Sentence = readonly (string | { readonly step: StepId })[];
+
+/** The same among the brief and the detailed steps. */
+export type StepId = string;
 
 /** What happened, beside what should have. */
 export type Contrast = {
@@ -90,8 +98,19 @@ export type Period = {
 };
 
 export type Step = {
+  readonly id: StepId;
   readonly atUs: number;
-  readonly kind: "request" | "response" | "timeout" | "message" | "reply" | "fault" | "heal" | "start" | "failure";
+  readonly kind:
+    | "request"
+    | "response"
+    | "timeout"
+    | "message"
+    | "reply"
+    | "file"
+    | "fault"
+    | "heal"
+    | "start"
+    | "failure";
   /** The sender, or the client or node at which it happens. */
   readonly from: string;
   /** Missing unless it is a message. */
@@ -111,7 +130,7 @@ export type Step = {
   readonly exchange?: string;
   /** The answer to this message, if that arrived at once and is not wrong. It then has no step of its own. */
   readonly reply?: Pick<Step, "text" | "label">;
-  /** `cause`: the verdict names its call, or it is a fault. */
+  /** `cause`: the records connect it with the failure. */
   readonly role?: "cause" | "wrong";
   /** The last file operations of the node that stops in this step. */
   readonly files?: readonly DiskLine[];

@@ -3,6 +3,7 @@
 import { count, listed } from "../../../base/words.ts";
 import { sizeText } from "../../shrink/variant.ts";
 import { servicesIn } from "../story/service-exchanges.ts";
+import { testedFigures } from "../tested.ts";
 import { callSteps } from "./call-steps.ts";
 import { type Choice, chooseBrief, chooseDetailed } from "./choice.ts";
 import { faultSteps, periodsOf, servicePeriodsOf } from "./fault-steps.ts";
@@ -16,7 +17,7 @@ import { linesAbout, withLogs } from "./step-logs.ts";
 const promptUs = 10_000;
 
 export function walkthroughOf(records: StoredRecords): Walkthrough {
-  const { command, verdict, events, logLines, seed, time, shrunkFrom, runs = 1 } = records;
+  const { command, commandLine = command, verdict, events, logLines, seed, time, shrunkFrom, runs = 1 } = records;
   const nodes = [...new Set(events.flatMap((event) => (event.kind === "starts" ? event.node : [])))].sort(byName);
   const services = servicesIn(events.filter((event) => event.kind === "message"));
   const places = { nodes, services };
@@ -35,6 +36,7 @@ export function walkthroughOf(records: StoredRecords): Walkthrough {
       `${time} time`,
       ...(shrunkFrom == null ? [] : [`shrunk from ${sizeText(shrunkFrom)}`]),
     ],
+    tested: [{ label: "command", text: commandLine }, ...testedFigures(records)],
     ...places,
     finding: findingOf(records, focus, choice, services, countMessages(detailed) > countMessages(brief)),
     periods: [...periodsOf(events, nodes), ...servicePeriodsOf(records.faults, places)],
@@ -47,17 +49,24 @@ export function walkthroughOf(records: StoredRecords): Walkthrough {
 function stepsOf(records: StoredRecords, places: Places, focus: Focus, choice: Choice): readonly Step[] {
   const { nodes, services } = places;
   const text = `${listed(nodes)} ${nodes.length === 1 ? "starts" : "start"}.`;
-  const start: Step = { atUs: 0, kind: "start", from: nodes[0] ?? "", text, label: "start", remarks: [] };
+  const start: Step = { id: "start", atUs: 0, kind: "start", from: nodes[0] ?? "", text, label: "start", remarks: [] };
   const anchors = [start, ...faultSteps(records, choice.faults, places), ...callSteps(records, focus, choice.calls)];
   const messages = [
     ...serviceSteps(records, focus, choice),
     ...messageSteps(records, focus, choice, anchors, services),
   ];
-  const steps = [...anchors, ...messages, ...lastSteps(focus, nodes)]
+  const steps = [...anchors, ...choice.causes.fileSteps, ...messages, ...lastSteps(focus, nodes)]
     .filter(({ atUs }) => atUs <= focus.endUs)
-    .sort((one, other) => one.atUs - other.atUs);
+    .map((step): Step => (choice.causes.ids.has(step.id) ? { role: "cause", ...step } : step))
+    .sort((one, other) => one.atUs - other.atUs || turnOf(one) - turnOf(other));
   const lines = choice.isBrief ? linesAbout(choice.calls, records) : records.logLines;
   return withRepliesJoined(withLogs(steps, lines, focus.endUs));
+}
+
+/** The order within one moment. A fault ends the turn in which a node has sent messages, and precedes what it causes. */
+function turnOf({ kind, loss }: Step): number {
+  if (loss !== undefined || kind === "timeout" || kind === "failure") return 2;
+  return kind === "fault" ? 1 : 0;
 }
 
 /** Joins a request with an answer that follows it at once, so that more of a run fits on the screen. */
@@ -78,12 +87,12 @@ function withRepliesJoined(steps: readonly Step[]): readonly Step[] {
 
 function isPromptReply({ exchange, to, role, loss, atUs, arrivedUs = atUs }: Step, request: Step): boolean {
   const isReply = exchange !== undefined && exchange === request.exchange && to === request.from;
-  return isReply && role !== "wrong" && (loss ?? request.loss) === undefined && arrivedUs - request.atUs <= promptUs;
+  return isReply && role === undefined && (loss ?? request.loss) === undefined && arrivedUs - request.atUs <= promptUs;
 }
 
 /** The step of a failure that is no response. */
 function lastSteps({ kind, node, endUs }: Focus, [first = ""]: readonly string[]): readonly Step[] {
-  const step = { atUs: endUs, kind: "failure", from: node || first, remarks: [], role: "wrong" } as const;
+  const step = { id: "end", atUs: endUs, kind: "failure", from: node || first, remarks: [], role: "wrong" } as const;
   if (kind === "program") return [{ ...step, text: `${node || "The program"} fails.`, label: "fails" }];
   if (kind === "hang") return [{ ...step, text: `The run ends, and ${node} has not answered.`, label: "no answer" }];
   return [];

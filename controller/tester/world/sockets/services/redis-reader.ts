@@ -4,7 +4,6 @@ import { createHash } from "node:crypto";
 import { ReplyParser } from "../../../../../device/gateway/redis/resp/client.ts";
 import { isError, type Reply as Value } from "../../../../../device/gateway/redis/resp/reply.ts";
 import { type Request, RequestParser } from "../../../../../device/gateway/redis/resp/request-parser.ts";
-import { shortened } from "../../../../base/words.ts";
 import { textOf } from "../payload.ts";
 import type { Command, ProtocolReader, Reply } from "./protocol.ts";
 import { listText, stringText, wordText } from "./value-text.ts";
@@ -14,7 +13,7 @@ type RedisCommand = Command & { readonly name: string; readonly first: string | 
 const routineNames = /^(?:AUTH|CLIENT|COMMAND|HELLO|INFO|MULTI|PING|QUIT|READONLY|SCRIPT|SELECT)$/;
 /** Commands whose arguments may have a password, and how many of them are safe to show. An error may quote the others. */
 const safeArguments = new Map(Object.entries({ AUTH: 0, HELLO: 1, ACL: 1, CONFIG: 2, MIGRATE: 3, SENTINEL: 2 }));
-const scriptLengthMax = 32;
+const scriptBytesMax = 400;
 const errorBytesMax = 200;
 /** A flat list is bounded by `listText`, but nested ones are not. */
 const depthMax = 3;
@@ -72,8 +71,7 @@ export class RedisReader implements ProtocolReader {
   #learn(script: string): string {
     const sha = createHash("sha1").update(script, "latin1").digest("hex");
     const code = () => script.replaceAll(/--\[\[.*?(?:\]\]|$)|--[^\n]*/gs, "").replaceAll(/\s+/g, " ");
-    const text =
-      this.#scripts.get(sha) ?? `"${shortened(textOf(code().trim(), errorBytesMax) ?? "…", scriptLengthMax)}"`;
+    const text = this.#scripts.get(sha) ?? `"${textOf(code().trim(), scriptBytesMax) ?? "…"}"`;
     this.#scripts.set(sha, text);
     return text;
   }

@@ -1,6 +1,6 @@
 /** Times, and what a step has to do with other steps. */
 
-import type { Step } from "../../tester/report/walkthrough/model.ts";
+import type { Sentence, Step } from "./model.ts";
 
 /** A message that takes this long has met a fault, or a slow network. */
 const lateUs = 5_000;
@@ -24,6 +24,15 @@ export function arrivalOf(steps: readonly Step[], at: number): number {
   let last = at;
   while ((steps[last + 1]?.atUs ?? Number.POSITIVE_INFINITY) < arrivedUs) last += 1;
   return last;
+}
+
+/** The sentences with the numbers of these steps. One that names a step that is not among them is left out. */
+export function sentenceTexts(sentences: readonly Sentence[], steps: readonly Step[]): readonly string[] {
+  return sentences
+    .map((parts) =>
+      parts.map((part) => (typeof part === "string" ? part : 1 + steps.findIndex(({ id }) => id === part.step))),
+    )
+    .flatMap((parts) => (parts.includes(0) ? [] : parts.join("")));
 }
 
 /** The remarks of a step, after those that need the numbers of others. */
