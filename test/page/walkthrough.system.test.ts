@@ -212,6 +212,21 @@ describe.skipIf(lacksBrowser)("the walkthrough of a run", () => {
     await (await barrierFinder(page))("two tests");
   });
 
+  test("given nodes that only fail, then their timeline is never valid, and has neither logs nor leaders", async () => {
+    runs.write("failing.mjs", `export default () => ({ echo: () => ({ type: "error", code: 13 }) });`);
+    await runs.run("test -w echo --time-limit 2 failing.mjs");
+    const files = await siteOf(["latest"], { kind: "simulated", bench: null }, { folder: runs.folder } as Shell);
+    const page = await site.open(await site.serveSite(files ?? new Map()));
+    await button(page, "Previous event").click();
+    await page.getByRole("heading", { name: /Invalid|Unknown/ }).waitFor();
+    expect(await page.getByRole("group", { name: "Show" }).getByRole("button").allInnerTexts()).toEqual([
+      "cluster",
+      "messages",
+    ]);
+    await button(page, "Legend and keys").click();
+    expect(await page.getByRole("dialog").innerText()).not.toMatch(/leader|logs|kill/);
+  });
+
   test("given a valid run, then it shows the faults among some requests", async () => {
     await run("none", "--node-count 1 --nemesis crash --time-limit 6");
     const page = await openLatest();
