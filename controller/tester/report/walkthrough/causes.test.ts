@@ -154,6 +154,15 @@ describe("given nodes with their own data", () => {
     expect(marked).toEqual([put("new"), "cut of n0-n1", copyText]);
   });
 
+  test("when a cut stops the attempt to connect, then that is a cause, and more time would not help", () => {
+    const { marked, reasons } = explain(write, readOf(), {
+      calls: [call("c9", { method: "GET", node: "n0", from: 9_000, to: 9_011, value: "new" })],
+      events: [flight(201, "n0", "n1", { type: "connect" }, "cut")],
+    });
+    expect(marked).toEqual([put("new"), "connect"]);
+    expect(reasons).not.toContain("recoveryMs");
+  });
+
   test("when a later copy arrives, then the lost one is no cause", () => {
     const records = { events: [copy(300, "cut"), copy(400)], faults: [fault("cut", "n0-n1", 250, 350)] };
     expect(explain(write, readOf(), records)).toMatchObject({ marked: [put("new")], sentences: [] });

@@ -42,14 +42,14 @@ export function findingOf(
     ],
     reasons: deciding.flatMap((promise) =>
       promise === focus.promise && focus.kind === "answer" && promise.deadEnd !== undefined
-        ? reasonsOfAnswer(records, focus)
+        ? reasonsOfAnswer(records, focus, brief)
         : [[`${promise.name}: ${promise.reason}`]],
     ),
   };
 }
 
 /** The checker's own reason numbers the calls, and not the steps. */
-function reasonsOfAnswer(records: StoredRecords, focus: Focus): readonly Sentence[] {
+function reasonsOfAnswer(records: StoredRecords, focus: Focus, { causes }: Choice): readonly Sentence[] {
   const change = lastChangeOf(focus);
   const at = (call: Call) => ({ step: callId(call) });
   const open = undecidedOf(records, focus).filter((call) => !isRead(call));
@@ -61,7 +61,7 @@ function reasonsOfAnswer(records: StoredRecords, focus: Focus): readonly Sentenc
         ]
       : []),
     ...open.map((call) => sentence`The answer is wrong whether or not the request of step ${at(call)} took effect.`),
-    ...(mayStillAgree(wrong, records) ? [[longerAdvice]] : []),
+    ...(causes.sentences.length === 0 && mayStillAgree(wrong, records) ? [[longerAdvice]] : []),
   ]);
 }
 

@@ -40,17 +40,20 @@ export function fileClue(records: StoredRecords, write: Call, wrong: Call): Clue
 
 /** The first message that should have brought the data of `write` to the node that answered, if none has arrived. */
 export function lossClue(records: StoredRecords, write: Call, wrong: Call): Clue | null {
-  const toNode = carriersOf(records, write, wrong).filter(({ message }) => message.dest === wrong.node);
-  const [first] = toNode;
-  if (first?.lost == null || wrong.node === write.node || toNode.some(({ arrivedUs }) => arrivedUs !== null))
-    return null;
+  const toNode = messagesBetween(records, write, wrong).filter(({ message }) => message.dest === wrong.node);
+  const carriers = toNode.filter((flight) => carries(flight, write));
+  const endUs = createWorkEnds(records)(write);
+  // A cut may stop the sender already when it connects.
+  const first = carriers[0] ?? toNode.find(({ by, atUs }) => by === write.node && atUs <= endUs);
+  const hasArrived = (carriers.length > 0 ? carriers : toNode).some(({ arrivedUs }) => arrivedUs !== null);
+  if (first?.lost == null || wrong.node === write.node || hasArrived) return null;
   const step = flightId(first);
   return {
     calls: [write],
     faults: records.faults.filter(({ fromUs, toUs }) => fromUs <= first.atUs && first.atUs <= toUs),
     messages: [step],
     sentences: [
-      sentence`Step ${{ step }} had the data of step ${{ step: callId(write) }} for ${wrong.node}, and was lost.`,
+      sentence`Step ${{ step }} was lost, and no other message brought the data of step ${{ step: callId(write) }} to ${wrong.node}.`,
     ],
   };
 }
@@ -75,16 +78,21 @@ export function repeatClue(records: StoredRecords, write: Call, wrong: Call): Cl
   };
 }
 
-/** The messages between nodes, up to the wrong answer, that have the key and all values of a request. */
-function carriersOf({ events }: StoredRecords, { request, invokedAtUs }: Call, wrong: Call): readonly Flight[] {
-  const data = wordsOf(request).filter((word) => word !== request["path"]);
-  const { toUs } = spanOf([wrong]);
-  const isCarrier = (flight: Flight): boolean => {
-    const words = wordsOf(flight.message.body);
-    return data.length > 0 && data.every((word) => words.includes(word));
-  };
+function carriersOf(records: StoredRecords, write: Call, wrong: Call): readonly Flight[] {
+  return messagesBetween(records, write, wrong).filter((flight) => carries(flight, write));
+}
+
+/** The messages among nodes from the start of one call to the end of another. */
+function messagesBetween({ events }: StoredRecords, { invokedAtUs }: Call, last: Call): readonly Flight[] {
+  const { toUs } = spanOf([last]);
   return events
     .filter((event) => event.kind === "message")
-    .filter(({ atUs, by, message }) => invokedAtUs <= atUs && atUs <= toUs && !isClient(by) && !isClient(message.dest))
-    .filter(isCarrier);
+    .filter(({ atUs, by, message }) => invokedAtUs <= atUs && atUs <= toUs && !isClient(by) && !isClient(message.dest));
+}
+
+/** Whether a message has the key and all values of a request. A key may be a whole path, or its end. */
+function carries({ message }: Flight, { request }: Call): boolean {
+  const data = wordsOf(request).filter((word) => word !== request["path"]);
+  const words = wordsOf(message.body).flatMap((word) => [word, word.replace(/.*\//, "")]);
+  return data.length > 0 && data.every((word) => words.includes(word));
 }
