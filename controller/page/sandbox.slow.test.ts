@@ -72,20 +72,28 @@ describe("the acts of the sandbox", () => {
   });
 
   test.each([
-    ["x", "null"],
-    ["a b", "1"],
-    ["x", "1 → 2"],
-  ])("given the key %j and the value %j, then the cluster view shows both as typed", (key, value) => {
+    ["x", "null", "x", "null"],
+    ["a b", "1", "a b", "1"],
+    ["x", "1 → 2", "x", "1 → 2"],
+    ['"', 'a"\\', '"', 'a"\\'],
+    ["x", "", "x", '""'],
+    [" ", "  ", '" "', '"  "'],
+  ])("given the key %j and the value %j, then the page shows %s and %s", (key, value, shownKey, shownValue) => {
     const written: Written[] = [
       [2, "write", `${key}=${value}`],
       [2.5, "read", key],
     ];
     const branch = play("boards-3", written, { untilUs: 3_000_000 });
-    const words = `${key} = ${value}`;
+    const words = `${shownKey} = ${shownValue}`;
     const lines = clientPanel(branch.film, "you", 3_000_000, 2).lines?.map(({ text }) => text);
-    expect(lines).toEqual([`write ${words}`, "pi-1: done", `read ${key}`, `pi-1: ${words}`]);
-    expect(clientFlights(branch.film, 0, 3_000_000).map(({ detail }) => detail)).toEqual([words, "", key, words]);
-    expect(ownOperations(branch, 3_000_000)[0]?.request).toBe(`write ${key} = "${value}":`);
+    expect(lines).toEqual([`write ${words}`, "pi-1: done", `read ${shownKey}`, `pi-1: ${words}`]);
+    expect(clientFlights(branch.film, 0, 3_000_000).map(({ detail }) => detail)).toEqual([words, "", shownKey, words]);
+    const [write, read] = ownOperations(branch, 3_000_000);
+    expect([write?.request, write?.news.text, read?.news.text]).toEqual([
+      `write ${shownKey} = ${JSON.stringify(value)}:`,
+      `Your write ${words} is done. pi-1 has confirmed it.`,
+      `Your read ${shownKey}: pi-1 answers ${JSON.stringify(value)}.`,
+    ]);
   });
 
   test("given minutes between two writes, then the second is one entry too", () => {

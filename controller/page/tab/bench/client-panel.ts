@@ -39,8 +39,10 @@ export function clientsPanel({ operations }: Film, names: readonly string[], now
 
 function requestOf(operation: FilmOperation): string {
   const access = accessOf(operation);
-  const whole = access?.isWrite ? `write ${access.words}` : operation.question.replaceAll('"', "");
-  return firstThatFits(whole, whole.split(" ", 2).join(" ")) ?? operation.op;
+  const { op, key, question } = operation;
+  const subject = `${op} ${access?.key ?? key ?? ""}`.trimEnd();
+  const whole = access === null ? question.replaceAll('"', "") : access.isWrite ? `${op} ${access.words}` : subject;
+  return firstThatFits(whole, subject) ?? op;
 }
 
 function firstThatFits(...texts: readonly string[]): string | undefined {

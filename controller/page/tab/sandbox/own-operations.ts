@@ -35,23 +35,25 @@ export function ownOperations(branch: Branch, nowUs: number): readonly OwnOperat
   const isQuiet = run.experiment.workload.clients === 0;
   const own = film.operations.between(isQuiet ? 0 : nowUs - recentUs, nowUs).filter(({ client }) => client === "you");
   return own.map((operation, at) => {
-    const { op, key, value, question, valueText, fromUs, toUs } = operation;
+    const { op, value, question, valueText, fromUs, toUs } = operation;
+    const access = accessOf(operation);
     const before = own.slice(0, at).filter((each) => each.fromUs === fromUs).length;
     const asked = askedBoard(branch, fromUs, before);
     const isWrite = op === "write";
     const isOpen = toUs === null || toUs > nowUs;
     const whole = { ...operation, asked, isWrite };
     const copies = isWrite && (isOpen || operation.outcome !== "ok") ? copiesOf(film, whole, nowUs) : null;
-    const request = isWrite && typeof value === "string" ? `write ${key} = ${valueText}` : question;
-    const subject = `${request}${asked === null ? "" : ` at ${asked}`}`;
+    const place = asked === null ? "" : ` at ${asked}`;
+    const subject = access === null ? question : `${op} ${isWrite ? access.words : access.key}`;
+    const request = access?.isWrite && typeof value === "string" ? `write ${access.key} = ${valueText}` : subject;
     const remark =
       !isOpen && overlapsWrite(film, operation, own) ? " It overlapped a write, so either value is right." : "";
     const answer = isOpen ? waitOf(film, whole, nowUs, copies) : endOf(film, whole, copies) + remark;
     const joint = isOpen ? "" : /^(?:done|refused)/.test(answer) ? " is" : ":";
     const lastAttemptUs = Math.max(fromUs, (toUs ?? 0) - attemptUs);
     const atUs = !isOpen ? toUs : lastAttemptUs <= nowUs && operation.outcome === "ok" ? lastAttemptUs : fromUs;
-    const news = { atUs, text: `Your ${subject}${joint} ${answer}`.replaceAll('"', "") };
-    return { request: `${subject}:`, answer, isOpen, news };
+    const news = { atUs, text: `Your ${subject}${place}${joint} ${answer}` };
+    return { request: `${request}${place}:`, answer, isOpen, news };
   });
 }
 
