@@ -62,7 +62,7 @@ export const preVote: Story = {
       title: "Its term grows",
       at: () => healUs - 1,
       text: (run) =>
-        `So ${follower} starts an election, gets no vote, and starts the next one. Each has a new term: it is now in term ${run.board(follower).term}, and the others are still in term 1.`,
+        `So ${follower} starts an election, gets no vote but its own, and starts the next one. Each has a new term: it is now in term ${run.board(follower).term}, and the others are still in term 1.`,
       claims: (run) => ({ "its term has grown": run.board(follower).term > 3, "the leader stays": stillLeads(run) }),
       spanUs: 2_400_000,
       focus: [follower],

@@ -1,5 +1,7 @@
 import { expect, test } from "vitest";
 import { panelParts, raftPanel } from "../tab/bench/raft-panel.ts";
+import { sourceOf } from "../tab/services/service-view.ts";
+import { summarize } from "../tab/travel/flight.ts";
 import { stories } from "./all.ts";
 import { nodeStories } from "./nodes/all.ts";
 import { stepsOf, storyList, told, transcriptOf } from "./stories.fixture.ts";
@@ -20,10 +22,20 @@ function unshownCounts({ text, branch: { film }, atUs, show, indexes }: ToldStep
   return (text.match(/\d of \d (votes|copies)/g) ?? []).filter((count) => !shown.includes(count));
 }
 
+/** The numbered answers, such as "stored at 11", whose arrows end at a client's panel that shows another number. */
+function unshownAnswers({ service, branch, flights, atUs }: ToldStep): readonly string[] {
+  const answers = flights.filter(({ isReply, endUs }) => isReply && endUs <= atUs);
+  return (service?.panels(sourceOf(service, branch), atUs, true) ?? []).flatMap(({ name, lines }) => {
+    const arrived = summarize(answers).find(({ to }) => to === name)?.name ?? "";
+    const [sent, shown] = [arrived, lines?.[0]?.text ?? ""].map((text) => / \d+$/.exec(text)?.[0]);
+    return sent && shown && sent !== shown ? [arrived] : [];
+  });
+}
+
 test.each(ids)("the story %s has all its moments, and its claims are true", async (id) => {
   const steps = await stepsOf(id);
   expect(steps.map(({ text }) => text).filter((text) => text.length > textLengthMax)).toEqual([]);
-  if (id in stories) expect(steps.flatMap(unshownCounts)).toEqual([]);
+  if (id in stories) expect([...steps.flatMap(unshownCounts), ...steps.flatMap(unshownAnswers)]).toEqual([]);
   await expect(transcriptOf(steps)).toMatchFileSnapshot(`transcripts/${id}.txt`);
 });
 

@@ -131,13 +131,12 @@ export const acks: Story = {
         button: "Heal pi-1's cable",
       },
       at: (run) => run.when((now) => hasReturned(now) && !isWaiting(now, "c1")),
-      text(now) {
-        const late = deletedOf(now) - doomedOf(now.at(now.at(0).nextAct("heal").atUs - 1));
-        return `pi-1 deletes c1's record${late > 0 ? ` (and ${count(late, "record")} that the cut had delayed)` : ""}, but had not acknowledged it. c1 sends it to ${leaderOf(now)} instead: nothing is lost, but c1 had to wait until the cut was over.`;
-      },
+      text: (now) =>
+        `pi-1 deletes ${count(deletedOf(now), "record")} that it never acknowledged. c1 has collected ${count(sentSinceCut(now).length, "record")} during the cut, and sends them all to ${leaderOf(now)}: nothing is lost, but c1 had to wait until the cut was over.`,
       claims: (now) => ({
         "nothing is lost": lostOf(now) === 0 && !hasFailed(now, "c1"),
-        "the new leader has acknowledged them": afterCut(now).board === leaderOf(now),
+        "the new leader has acknowledged them": sentSinceCut(now).every(({ board }) => board === leaderOf(now)),
+        "all are from the time of the cut": lastOf(now, "send", c1).fromUs < now.at(0).nextAct("heal").atUs,
       }),
     },
     {
@@ -161,6 +160,11 @@ function nextRecord(question: string): Prediction {
 /** The acknowledgement of c1's first record after the cut. */
 function afterCut(scene: FilmSearch) {
   return nextOf(scene.at(scene.at(0).nextAct("cut").atUs), "send", c1);
+}
+
+/** The acknowledgements of c1's records since the cut. */
+function sentSinceCut(scene: FilmSearch) {
+  return answersOf(scene, "send", c1).filter(({ fromUs }) => fromUs >= afterCut(scene).fromUs);
 }
 
 function findPartition(scene: FilmSearch): PartitionNow | undefined {

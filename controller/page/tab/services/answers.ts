@@ -13,7 +13,7 @@ export type Answer = FilmOperation & { readonly toUs: number; readonly result: n
 export const recentUs = 10_000_000;
 /** A shorter wait would only flicker. */
 const waitUsMin = 100_000;
-/** The answer that ends a wait of this length stays for half as long, so that the next answers do not hide it. */
+/** A wait of this length stays on the panel for half as long, so that the next answers do not hide it. */
 const longWaitUs = 2_000_000;
 
 /** The answers to the operations that match, in the order of their arrival. */
@@ -62,14 +62,16 @@ export function clientPanels(
     const own = recent.filter((each) => each.client === name && matches(each, pattern));
     const open = own.find(({ toUs }) => toUs === null || toUs > nowUs);
     const awaited = own.find(({ fromUs, toUs }) => toUs && toUs - fromUs > longWaitUs && nowUs - toUs < longWaitUs / 2);
-    const last = open ?? awaited ?? own.at(-1);
-    const wait = last && formatWait({ ...last, toUs: Math.min(nowUs, last.toUs ?? nowUs) });
+    // An arrow brings the latest success to the panel, so only a failure may stand in its place.
+    const last = open ?? (awaited?.outcome === "ok" ? undefined : awaited) ?? own.at(-1);
+    const waitOf = ({ fromUs, toUs }: FilmOperation) => formatWait({ fromUs, toUs: Math.min(nowUs, toUs ?? nowUs) });
     const answer =
       last?.outcome === "ok" ? wordsOf(resultOf(last)) : last?.outcome === "failed" ? "got an error" : "no answer";
+    const waited = awaited && awaited !== last ? `waited up to ${waitOf(awaited)}` : last && `after ${waitOf(last)}`;
     const lost = losses.filter(([key, atUs]) => atUs <= nowUs && key.startsWith(`${name} `)).length;
     const lines: readonly Line[] = [
-      last ? { text: open ? `waits ${wait}` : answer, look: "strong" } : { text: "a client" },
-      lost > 0 ? { text: `${lost} lost in all`, look: "wrong" } : { text: last && !open ? `after ${wait}` : "" },
+      last ? { text: open ? `waits ${waitOf(open)}` : answer, look: "strong" } : { text: "a client" },
+      lost > 0 ? { text: `${lost} lost in all`, look: "wrong" } : { text: open ? "" : (waited ?? "") },
     ];
     return { name, kind: "client", tone: toneOfClient(name), lines };
   });
