@@ -11,6 +11,7 @@ import type { Contradiction } from "../../check/linearizability/contradiction.ts
 import { Availability, type Stall } from "../analysis/availability.ts";
 import { type Chronicle, type FaultSpan, openedCables, type Refusal } from "../analysis/chronicle.ts";
 import { type ConcludedRun, stallUsOf } from "../analysis/conclude.ts";
+import { hasTrait } from "../fault-kinds.ts";
 import { replicationOf } from "../replication.ts";
 import type { TargetEvent } from "../run-result.ts";
 import type { LaneSpan } from "../services/findings.ts";
@@ -64,7 +65,7 @@ function faultLines(span: FaultSpan, chronicle: Chronicle, roles: readonly LaneS
   const text = [sentence, ...about].join(" ");
   const begins: StoryLine = { atUs: fromUs, kind: "fault", text };
   // A fault that lasts until the end was never healed, as the run was stopped.
-  return toUs === fromUs || toUs === chronicle.endUs
+  return (toUs === fromUs && hasTrait(fault.kind, "momentary")) || toUs === chronicle.endUs
     ? [begins]
     : [begins, { atUs: toUs, kind: "heal", text: healSentence(fault, targets) }];
 }
