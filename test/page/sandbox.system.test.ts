@@ -50,6 +50,20 @@ for (const { name, isLacking, launch } of browsers) {
       await page.getByRole("heading", { name: "Valid so far" }).waitFor();
     });
 
+    test("while time stands still, a board's menu undoes its faults, and the headline follows each", async () => {
+      const page = await open("#boards-3/quiet?seed=4&at=2&show=bench", 1280, 720);
+      for (const [item, sentence] of [
+        ["Pause", "pi-1 is paused."],
+        ["Resume", "pi-1 continues."],
+        ["Slow disk", "A flush takes 40ms on pi-1."],
+        ["Normal disk", "The disk of pi-1 works again."],
+      ]) {
+        await page.locator("[data-machine=pi-1]").getByRole("button").click();
+        await page.getByRole("group", { name: "What to do to pi-1" }).getByText(item).click();
+        await headline(page, sentence).waitFor();
+      }
+    });
+
     test("a bench with one switch offers one that can split", async () => {
       const page = await open("#five-boards/quiet?seed=6&at=3", 1440, 900);
       await button(page, "Split 2 | 3").click();

@@ -1,6 +1,7 @@
 /** The cluster view: the one picture of the present. It fills the room that its parent gives it. */
 
 import type { ComponentChildren } from "preact";
+import { useRef } from "preact/hooks";
 import { useSize } from "../tab/size.ts";
 import { inTerm } from "../tab/theme.ts";
 import { CableShape } from "./cable.tsx";
@@ -38,8 +39,21 @@ export type ClusterViewProps = {
 
 export function ClusterView(props: ClusterViewProps) {
   const [element, size] = useSize<HTMLDivElement>();
+  const lastClick = useRef<PointerEvent>(null);
+  // A menu that closes uncovers a cable, at which the user has not pointed.
+  const ignoreRestingPointer = (event: PointerEvent): void => {
+    const { clientX, clientY } = lastClick.current ?? {};
+    if (event.clientX === clientX && event.clientY === clientY) event.stopPropagation();
+  };
   return (
-    <div class="cluster-view" ref={element} role="group" aria-label="Cluster view">
+    <div
+      class="cluster-view"
+      ref={element}
+      role="group"
+      aria-label="Cluster view"
+      onPointerUp={(event) => (lastClick.current = event)}
+      onPointerEnterCapture={ignoreRestingPointer}
+    >
       {size.width > 0 && size.height > 0 && <Placed {...props} places={place(props.data, size)} />}
     </div>
   );

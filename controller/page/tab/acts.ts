@@ -61,6 +61,16 @@ export class Acts {
     });
   }
 
+  /** Whether the user has slowed a board's disk before the cursor, and has not repaired it since. */
+  hasSlowDisk(board: string): boolean {
+    const { branch, nowUs } = this.#player;
+    const acts = branch.value?.run.acts.filter(({ atUs }) => atUs <= nowUs.value) ?? [];
+    const last = acts.findLast(
+      ({ name, target }) => name === "healAll" || (target === board && (name === "slow" || name === "repair")),
+    );
+    return last?.name === "slow";
+  }
+
   /** Why an act is impossible at the cursor; `null` if it is possible. */
   refusalOf(name: ActName, target: string): string | null {
     const { live, branch, nowUs } = this.#player;

@@ -59,7 +59,7 @@ export function pressKey({ key, shiftKey, repeat = false }: PressedKey, player: 
           z: () => player.acts.toggleBoard(board, "pause", "resume"),
           t: () => player.acts.perform("timeOut", board),
           m: () => player.acts.perform("handOver", board),
-          d: () => player.acts.perform("slow", board),
+          d: () => player.acts.perform(player.acts.hasSlowDisk(board) ? "repair" : "slow", board),
           // First shows the plan, then carries it out.
           s: () =>
             player.ui.planned.value === null

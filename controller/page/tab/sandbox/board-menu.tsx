@@ -25,9 +25,14 @@ const choices: { readonly [State in "running" | "down" | "paused"]: readonly Cho
   paused: [{ act: "resume", label: "Resume", key: "z" }],
 };
 
+const repair: Choice = { act: "repair", label: "Normal disk", key: "d" };
+
 export function BoardMenu({ player, branch: { film }, name }: RunProps & { readonly name: NodeName }) {
   const { acts, ui } = player;
   const { state } = spanAt(film.spansOf(name), player.nowUs.value);
+  const offered = choices[state === "down" || state === "paused" ? state : "running"].map((choice) =>
+    choice.act === "slow" && acts.hasSlowDisk(name) ? repair : choice,
+  );
   const close = ({ detail }: MouseEvent): void => {
     // Keyboard clicks have `detail` 0.
     if (detail === 0)
@@ -36,7 +41,7 @@ export function BoardMenu({ player, branch: { film }, name }: RunProps & { reado
   };
   return (
     <div class="board-menu" role="group" aria-label={`What to do to ${name}`}>
-      {choices[state === "down" || state === "paused" ? state : "running"].map(({ act, label, key }) => {
+      {offered.map(({ act, label, key }) => {
         const refusal = acts.refusalOf(act, name);
         return (
           <button
