@@ -38,9 +38,9 @@ describe.skipIf(lacksBrowser)("finding the moments", () => {
 
   test("keys and the mouse move dots past each other, and wrong answers are explained", async () => {
     const page = await open("#try/moments/4", { colorScheme: "dark" });
-    await answer(page, "Impossible", "It is possible.");
     const [a, b, c] = await page.getByRole("slider").all();
     for (const slider of [a, b, c]) await slider.press("ArrowRight");
+    await answer(page, "Impossible", "It is possible.");
     await answer(page, "Check my dots", "so C would get 3.");
     await (await barrierFinder(page))("a wrong placement");
     for (let count = 0; count < 6; count += 1) await a.press("ArrowRight");

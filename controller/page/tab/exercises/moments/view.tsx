@@ -73,8 +73,8 @@ function Attempt({ number, onSolved }: { readonly number: number; onSolved(): vo
     if (feedback !== undefined) status.current?.scrollIntoView({ block: "nearest" });
   }, [feedback]);
 
-  function answer(judged: Feedback, kept = placement): void {
-    show({ placement: kept, feedback: judged });
+  function answer(judged: Feedback, keptIfRight = placement): void {
+    show({ placement: judged.isRight ? keptIfRight : placement, feedback: judged });
     if (judged.isRight) onSolved();
   }
 
