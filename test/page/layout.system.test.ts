@@ -93,6 +93,20 @@ describe.skipIf(lacksBrowser)("the layout of the page", () => {
     await button(page, "Plug in cable pi-5").waitFor();
   });
 
+  test.each(["#start", "#boards-7/quiet?seed=4&do=1:write:x=1&at=2&show=messages", "#story/figure-8/10"])(
+    "given a phone at %s, then each link is high enough for a finger, and a client's text can be read",
+    async (place) => {
+      const page = await open(place, { viewport: phone });
+      const lines = page.locator(".of-client .panel-line");
+      await lines.first().waitFor();
+      const links = page.locator(":is(nav, .step-frame > header) :is(a, button, summary):visible");
+      const heights = await links.evaluateAll((all) => all.map((each) => each.getBoundingClientRect().height));
+      const sizes = await lines.evaluateAll((all) => all.map((each) => getComputedStyle(each).fontSize));
+      expect(Math.min(...heights)).toBeGreaterThanOrEqual(24);
+      expect(Math.min(...sizes.map(Number.parseFloat))).toBeGreaterThanOrEqual(10);
+    },
+  );
+
   test("given a sentence about an earlier event, then it has that event's time, and the present is named apart", async () => {
     const page = await open("#five-boards/free?seed=6&do=2:cut:pi-1&at=2.1", { viewport: phone });
     await page.locator("h1 small", { hasText: "now 2.10 s" }).waitFor();

@@ -8,9 +8,10 @@ export function textWidth(text: string, fontSize: number): number {
   return fontSize * [...text].reduce((sum, character) => sum + emsOf(character), 0);
 }
 
-/** The style that shrinks text of a width until it fits its room. */
+/** The style that shrinks text of a width until it fits its room, but not below a `--font-min` that it inherits. */
 export function shrunkTo(room: number, width: number): { readonly fontSize?: string } {
-  return width <= room ? {} : { fontSize: `${Math.max(shrinkMax, room / width).toFixed(2)}em` };
+  if (width <= room) return {};
+  return { fontSize: `max(${Math.max(shrinkMax, room / width).toFixed(2)}em, var(--font-min, 0px))` };
 }
 
 function emsOf(character: string): number {
