@@ -7,6 +7,7 @@ import {
   chromium,
   type FrameLocator,
   firefox,
+  type LaunchOptions,
   type Page,
 } from "playwright-core";
 import { lacks } from "./parts.fixture.ts";
@@ -18,9 +19,9 @@ const executablePath = existsSync(headlessShell) ? headlessShell : "/usr/bin/chr
 /** Whether the tests of the page are skipped. */
 export const lacksBrowser: boolean = lacks(executablePath);
 
-export function launchBrowser(): Promise<Browser> {
+export function launchBrowser(options: LaunchOptions = {}): Promise<Browser> {
   // Chromium's sandbox does not work for root.
-  return chromium.launch({ executablePath, args: ["--no-sandbox"] });
+  return chromium.launch({ ...options, executablePath, args: ["--no-sandbox"] });
 }
 
 const firefoxPath = "/usr/bin/firefox-esr";
@@ -29,8 +30,8 @@ const firefoxPath = "/usr/bin/firefox-esr";
  * Debian's Firefox is driven by WebDriver BiDi, since it lacks Playwright's own protocol.
  * Playwright stays at 1.64: later versions send `emulation.setMediaFeaturesOverride`, which Firefox ESR 153 does not know.
  */
-function launchFirefox(): Promise<Browser> {
-  return firefox.launch({ channel: "moz-firefox", executablePath: firefoxPath });
+function launchFirefox(options: LaunchOptions = {}): Promise<Browser> {
+  return firefox.launch({ ...options, channel: "moz-firefox", executablePath: firefoxPath });
 }
 
 export const browsers = [
