@@ -65,7 +65,7 @@ async function open(): Promise<void> {
   if (attempt !== null && step?.kind === "watch") watchQuestion(attempt, step.id);
   const place = hash === "#manual" ? "docs/README.md" : /^#manual\/(.+)/.exec(hash)?.[1];
   const shownStep = place === undefined ? step : stepBeforeManual();
-  const unknown = shownStep === undefined && given !== "" ? given : undefined;
+  const unknown = shownStep === undefined && !["", "#all"].includes(given) ? given : undefined;
   shown.value = { ...shown.value, step: shownStep, unknown, place, attempt, terminalRun };
 }
 
