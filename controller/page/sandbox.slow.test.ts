@@ -58,6 +58,14 @@ describe("the acts of the sandbox", () => {
     expect(world.leader?.status?.lastIndex).toBe(before + 1);
   });
 
+  test("given a bench with other services, then a missing value points to their stores", () => {
+    const branch = play("boards-3", [[2, "read", "greeting"]], { untilUs: 3_000_000 });
+    const answer = () => ownOperations(branch, 3_000_000)[0]?.answer;
+    expect(answer()).toMatch(/has no value\.$/);
+    Object.assign(branch.film.summary, { sections: { cache: [{}] } });
+    expect(answer()).toMatch(/has no value\. Redis and ZooKeeper clients have other stores\.$/);
+  });
+
   test("given reads during a write, then only a right answer for the same key is explained by the overlap", () => {
     const written: Written[] = [
       [2, "write", "x=1"],
