@@ -15,7 +15,7 @@ import { fileIn, readProgram, startFolderOf } from "./lab-programs.ts";
 import { realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
 import { bundle, bundleOfLab } from "./script/bundle.ts";
 import { isExperiment, secondRunFile } from "./script/experiment-bundle.ts";
-import type { Bundle, Mistake } from "./script/learner.ts";
+import { type Bundle, emptyFile, type Mistake } from "./script/learner.ts";
 import { type Desk, noProgress, type Progress } from "./session.ts";
 import { stampOf } from "./terminal/stamp.ts";
 import { CodeFile, readText } from "./work/code-file.ts";
@@ -171,7 +171,7 @@ export class Workspace implements Desk {
       const problem = `${file} is missing. Save it again, or start the lab again to get the first version.`;
       return { problem, place: null };
     }
-    if (source.trim() === "") return { problem: `${file} is empty. Did your editor save it?`, place: null };
+    if (source.trim() === "") return emptyFile(file);
     if (isExperiment(file) && hasProgram(source) !== this.hasAdapters) {
       const problem = this.hasAdapters
         ? 'must be valid YAML with "program: [python3, sentinel.py]"'

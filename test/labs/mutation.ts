@@ -11,7 +11,7 @@ import { findLab, readLabs } from "../../controller/course/lab-folders.ts";
 import { allChecks } from "../../controller/course/labs/checks.ts";
 import { bundleExperiment, isExperiment } from "../../controller/course/script/experiment-bundle.ts";
 import type { Bundle, Mistake } from "../../controller/course/script/learner.ts";
-import { translate } from "../../controller/page/labs/translate.ts";
+import { translate } from "../../controller/course/script/translate.ts";
 import { basicStageNames, type StageName } from "../../controller/tester/plan/stage-names.ts";
 import { casesOfStage } from "../../controller/tester/stages/schedules/plots.ts";
 import { messageOf } from "../../device/errors.ts";

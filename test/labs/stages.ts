@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { CleanupProcess } from "../../controller/base/child/cleanup-process.ts";
 import { allChecks } from "../../controller/course/labs/checks.ts";
 import { loadLearner } from "../../controller/course/script/learner.ts";
-import { translate } from "../../controller/page/labs/translate.ts";
+import { translate } from "../../controller/course/script/translate.ts";
 import type { StageCase } from "../../controller/tester/plan/stage-schedule.ts";
 import { findCommand } from "../../controller/tester/programs/find-program.ts";
 import { executeRun } from "../../controller/tester/run/execute.ts";

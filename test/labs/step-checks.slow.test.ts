@@ -14,7 +14,7 @@ import type { Bundle } from "../../controller/course/script/learner.ts";
 import { failureIn } from "../../controller/course/session.ts";
 import { readInstructions } from "../../controller/course/steps/read-instructions.ts";
 import { readSteps } from "../../controller/course/steps/read-steps.ts";
-import { translate } from "../../controller/page/labs/translate.ts";
+import { translate } from "../../controller/course/script/translate.ts";
 
 const labs = ["2", "19", "21", "23"].map(findLab);
 

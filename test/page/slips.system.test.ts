@@ -31,8 +31,8 @@ const slipsInRuns: readonly Slip[] = [
 
 const slipsAtLoad: readonly Slip[] = [
   ["a syntax error", inHandler, "votes.add(voter;", /Unexpected token/],
-  ["a repeated declaration", inHandler, "const voter = 1;", /SyntaxError.*voter/],
-  ["a break outside a loop", inHandler, "break;", /SyntaxError.*break/],
+  ["a repeated declaration", inHandler, "const voter = 1;", /^Identifier 'voter' has already been declared/],
+  ["a break outside a loop", inHandler, "break;", /^This .?break.? is outside its loop/],
   ["an exception at the top level", atTopLevel, "const size = node.ids.length;", /cannot be loaded.*node/],
   ["an endless loop at the top level", atTopLevel, "for (;;);", /loop/],
 ];

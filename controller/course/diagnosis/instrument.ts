@@ -21,8 +21,8 @@ type Rewrite = (node: SyntaxNode) => readonly Wrapping[];
 export const lengthMax = 1_000_000;
 
 /** A script that the parser does not fully understand stays unchanged, and its loops are left to the watchdog. */
-export function instrument(code: string, moreRewrites: readonly Rewrite[] = []): string {
-  return withInsertions(code, insertionsFor(code, [guardLoop, hookThrow, ...moreRewrites]) ?? []);
+export function instrument(code: string): string {
+  return withInsertions(code, insertionsFor(code, [guardLoop, hookThrow, preventTailCalls]) ?? []);
 }
 
 /** What the rewrites insert, in order; `null` if the script is too long, or the parser does not fully understand it. */
@@ -65,4 +65,22 @@ function guardLoop(loop: SyntaxNode): readonly Wrapping[] {
 function hookThrow(node: SyntaxNode): readonly Wrapping[] {
   const thrown = node.name === "ThrowStatement" ? node.getChild("Expression") : null;
   return thrown === null ? [] : [{ node: thrown, before: ` ${throwHook}((`, after: "))" }];
+}
+
+/** In WebKit, a tail call removes its caller from the stack. Its line is then lost, and an endless recursion never overflows. */
+function preventTailCalls(node: SyntaxNode): readonly Wrapping[] {
+  if (node.name !== "ReturnStatement" && node.name !== "ArrowFunction") return [];
+  return node
+    .getChildren("Expression")
+    .flatMap(tailCallsIn)
+    .map((call) => ({ node: call, before: "[", after: "][0]" }));
+}
+
+function tailCallsIn(expression: SyntaxNode): readonly SyntaxNode[] {
+  if (expression.name === "CallExpression") return [expression];
+  const operands = expression.getChildren("Expression");
+  if (expression.name === "ParenthesizedExpression") return operands.flatMap(tailCallsIn);
+  // `LogicOp` includes the conditional operator.
+  const returnsLaterOperand = expression.name === "SequenceExpression" || expression.getChild("LogicOp") !== null;
+  return returnsLaterOperand ? operands.slice(1).flatMap(tailCallsIn) : [];
 }

@@ -89,14 +89,14 @@ test("the fields and getters of a class are not handlers", async () => {
 
 test("a syntax error has its line", async () => {
   expect(await gradeHandler("deliver(message;")).toEqual({
-    problem: 'Expected ")" but found ";".',
+    problem: 'Unexpected token, expected ",".',
     place: "tell.ts:4",
   });
 });
 
 test.each([
   ['deliver.constructor("return process")();', "Code generation"],
-  ['(0, eval)("process");', "Code generation"],
+  ['(0, eval)("process");', "cannot run a string"],
   ["Object.getPrototypeOf(Object.getPrototypeOf(deliver)).failure = null;", "not extensible"],
   ["Object.getPrototypeOf(module).constructor.keys = () => [];", "read only"],
   ['require("adrift-raft/node").errorCodes.timeout = 7;', "read only"],

@@ -1,8 +1,8 @@
 /** A realm for a learner's code, with JavaScript's own globals, a few of the web's, and none of Node's. */
 
 import { type Context, constants, createContext, Script } from "node:vm";
-import * as nodeInterface from "../../../device/node/index.ts";
 import type { Evaluate } from "./border.ts";
+import { freezeSharedClasses, webTools } from "./built-ins.ts";
 
 /**
  * The options that the process needs. The code can reach the judge's `Function` and prototypes through any function that it
@@ -10,17 +10,22 @@ import type { Evaluate } from "./border.ts";
  */
 export const hardening = ["--frozen-intrinsics", "--disallow-code-generation-from-strings"];
 
-/** With these, code could sleep, or run while the watchdog does not look. */
-const removed = ["Atomics", "SharedArrayBuffer", "WebAssembly", "FinalizationRegistry"];
-
-/** These only convert data, and never call the code later. */
-const webTools = { TextEncoder, TextDecoder, URL, URLSearchParams, atob, btoa };
+const removed = [
+  // With these, code could sleep, or run while the watchdog does not look.
+  ...["Atomics", "SharedArrayBuffer", "WebAssembly", "FinalizationRegistry"],
+  // Some supported browsers lack these.
+  ...["Temporal", "DisposableStack", "AsyncDisposableStack", "SuppressedError"],
+];
 
 /** Creates a realm. Nothing in it outlasts a job. */
 export function createRealm(): Evaluate {
-  // The code gets these as they are, so that it can extend them. The checks use them too.
-  for (const shared of Object.values({ ...nodeInterface, ...webTools }))
-    Object.freeze(Object.freeze(Object(shared)).prototype);
+  freezeSharedClasses();
+  const context = createGlobalObject();
+  return (script) => new Script(script).runInContext(context);
+}
+
+/** The global object of a new realm. */
+export function createGlobalObject(): Context {
   const context = createContext(constants.DONT_CONTEXTIFY, {
     codeGeneration: { strings: false, wasm: false },
     // The code's promises get a queue of their own, which never runs.
@@ -36,10 +41,9 @@ export function createRealm(): Evaluate {
       },
     });
   }
-  Object.assign(context, webTools, {
+  return Object.assign(context, webTools, {
     structuredClone: (value: unknown) => moveInto(context, structuredClone(value)),
   });
-  return (script) => new Script(script).runInContext(context);
 }
 
 /** Gives a new clone the realm's prototypes. A part that has them is no `Object` here, which ends cycles. */

@@ -1,7 +1,6 @@
-/** Compiles a learner's TypeScript into one script, with a source map. */
+/** Compiles a program in a folder into one script, with a source map. */
 
-import { existsSync } from "node:fs";
-import { extname, join } from "node:path";
+import { basename, dirname, extname, join } from "node:path";
 import type { BuildFailure, BuildOptions, BuildResult, Plugin } from "esbuild";
 import { readTextFile } from "../../../device/board/text-file.ts";
 import { codeBytesMax } from "../../base/file-system.ts";
@@ -22,9 +21,11 @@ const anyEncoding: Plugin = {
   },
 };
 
+const notOwnFile = `A file outside ${labsFolderName} cannot be used. Copy it into the lab folder.`;
+
 /** Otherwise an import or a link could fetch a model answer, another learner's work, or any file of a teacher. */
 function onlyOwnFiles(folder: string): Plugin {
-  const errors = [{ text: `A file outside ${labsFolderName} cannot be used. Copy it into the lab folder` }];
+  const errors = [{ text: notOwnFile }];
   return {
     name: "only own files",
     setup: ({ onLoad }) =>
@@ -32,26 +33,34 @@ function onlyOwnFiles(folder: string): Plugin {
   };
 }
 
-/** Bundles a file with its local imports. Packages stay external. Takes about 10 ms. */
+/** Bundles a learner's file with its local imports. Packages stay external. */
 export async function bundle(folder: string, file: string): Promise<Bundle | Mistake> {
-  return isExperiment(file)
-    ? bundleExperiment(folder, file)
-    : await compile(folder, { entryPoints: [join(folder, file)], plugins: [onlyOwnFiles(folder), anyEncoding] });
+  if (isExperiment(file)) return bundleExperiment(folder, file);
+  const path = join(folder, file);
+  if (!isOwnFile(path, folder)) return { problem: notOwnFile, place: null };
+  const input = { entryPoints: [path], plugins: [onlyOwnFiles(folder), anyEncoding] };
+  return await compile(folder, file, readTextFile(path, codeBytesMax), input);
 }
 
 /** Bundles a program that comes with a lab, which may be a patch or another lab's file. */
 export function bundleOfLab(lab: Lab, name: string): Promise<Bundle | Mistake> {
   if (isExperiment(name)) return bundle(lab.path, name);
-  const path = join(lab.path, name);
-  if (!name.endsWith(".patch") && existsSync(path)) return compile(lab.path, { entryPoints: [path] });
-  const stdin = { contents: readProgram(lab, name), sourcefile: lab.file, resolveDir: lab.path, loader: "ts" } as const;
-  return compile(lab.path, { stdin });
+  const contents = readProgram(lab, name);
+  const file = name.endsWith(".patch") ? lab.file : name;
+  const stdin = { contents, sourcefile: basename(file), resolveDir: join(lab.path, dirname(file)), loader: "ts" } as const;
+  return compile(lab.path, file, contents, { stdin });
 }
 
-async function compile(
-  folder: string,
-  input: Pick<BuildOptions, "entryPoints" | "stdin" | "plugins">,
-): Promise<Bundle | Mistake> {
+type LinkerInput = Pick<BuildOptions, "entryPoints" | "stdin" | "plugins">;
+
+/** A program in one file gets the same script as on the page. Only one with several files needs the linker. */
+async function compile(folder: string, file: string, source: string, input: LinkerInput): Promise<Bundle | Mistake> {
+  const { translate } = await import("./translate.ts");
+  const translated = translate(file, source);
+  return "needsOtherFiles" in translated ? await link(folder, input) : translated;
+}
+
+async function link(folder: string, input: LinkerInput): Promise<Bundle | Mistake> {
   const [{ build }, { instrument }] = await Promise.all([import("esbuild"), import("../diagnosis/instrument.ts")]);
   let result: BuildResult<{ write: false }>;
   try {

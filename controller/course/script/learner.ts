@@ -34,7 +34,14 @@ export type Mistake = {
   readonly place: string | null;
   /** Lines to show as they are, such as a program's last ones on standard error. */
   readonly output?: readonly string[];
+  /** The file imports another one, so only a terminal can compile it. */
+  readonly needsOtherFiles?: true;
 };
+
+/** The mistake of a file with nothing but white space. */
+export function emptyFile(file: string): Mistake {
+  return { problem: `${file} is empty. Did your editor save it?`, place: null };
+}
 
 /** The learner's code. */
 export type Learner = {
@@ -118,7 +125,7 @@ export function loadLearner(bundle: Bundle, url = scriptName): Learner {
   const substitutes: Substitutes = {};
   const random = () => learner.random?.() ?? refuse("Math.random", "random");
   const globals = {
-    ...missingGlobals(evaluate("Date"), refuse),
+    ...missingGlobals(evaluate("({ Date, Function })"), refuse),
     ...(watcher && { [probeHook]: () => watcher.load(), Proxy: watcher.reader.watchedProxy(evaluate("Proxy")) }),
     [throwHook]: noteThrow,
     [loopGuard.name]: toLearner.carry((loop: number, iterations: number) => limits.onLoop(loop, iterations)),
@@ -136,7 +143,7 @@ export function loadLearner(bundle: Bundle, url = scriptName): Learner {
   // Nested functions let the script redeclare these names. The first line of a bundle has no learner's code.
   // Without strict mode, an undeclared variable would be a global that all instances share.
   const scriptWith = evaluate(
-    `(function (${Object.keys(globals)}) { "use strict"; return (globalThis, global = globalThis, self = globalThis) => function (module, exports, require) {${code}\n}; })\n//# sourceURL=${url}`,
+    `(function (${Object.keys(globals)}) { return (globalThis, global = globalThis, self = globalThis) => function (module, exports, require) {"use strict";${code}\n}; })\n//# sourceURL=${url}`,
   )(...Object.values(globals));
   const findPlace = createPlaceFinder(map);
   const placeAt: PlaceFinder = (line, column) => findPlace(line, probes?.plainColumn(line, column) ?? column);

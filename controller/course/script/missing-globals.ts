@@ -23,26 +23,30 @@ export function refusalText(name: string, substitute = "Use only what your funct
   return `${name} is not available in the simulator, whose runs must repeat exactly. ${substitute}`;
 }
 
-/** @param realDate That of the code's realm. It stays available, except to read the clock. */
-export function missingGlobals(realDate: DateConstructor, refuse: Refuse) {
+/** @param real Those of the code's realm. They stay available, except to read the clock and to compile a string. */
+export function missingGlobals(real: Pick<typeof globalThis, "Date" | "Function">, refuse: Refuse) {
   // Not an arrow function, so that `new` throws the same error.
   const missing = (name: string, need: Need) =>
     function stub() {
       refuse(name, need);
     };
   const now = missing("Date.now", "clock");
+  const compile = (): never => {
+    throw new Error("A lab cannot run a string as code, as `eval` and `Function` do.");
+  };
   return {
+    eval: compile,
+    Function: new Proxy(real.Function, { apply: compile, construct: compile }),
     setTimeout: missing("setTimeout", "timer"),
     setInterval: missing("setInterval", "timer"),
     setImmediate: missing("setImmediate", "timer"),
     queueMicrotask: missing("queueMicrotask", "later"),
     fetch: missing("fetch", "network"),
-    // The terminal's realm lacks these two, so code with them must not pass in a browser.
     AbortController: missing("AbortController", "cancel"),
     EventTarget: function stub() {
       throw new Error("EventTarget is not available in the simulator. Keep the listeners in a list, and call them.");
     },
-    Date: new Proxy(realDate, {
+    Date: new Proxy(real.Date, {
       apply: missing("Date()", "clock"),
       construct: (target, given, kind) =>
         given.length === 0 ? refuse("new Date() without a time", "clock") : Reflect.construct(target, given, kind),

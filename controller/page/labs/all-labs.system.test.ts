@@ -2,7 +2,7 @@ import { expect, test } from "vitest";
 import { grade } from "../../course/grade.ts";
 import { allChecks } from "../../course/labs/checks.ts";
 import { readTabLabs } from "../lab-files.ts";
-import { translate } from "./translate.ts";
+import { translate } from "../../course/script/translate.ts";
 
 const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);
 

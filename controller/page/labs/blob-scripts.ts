@@ -5,6 +5,10 @@ import { scriptName } from "../../course/script/places.ts";
 
 declare function importScripts(url: string): void;
 
+// The worker later removes these from the learner's reach.
+// biome-ignore lint/security/noGlobalEval: Adrift's own expressions need no lines.
+const [loadScript, ScriptBlob, evaluate] = [importScripts, Blob, eval];
+
 /** The global through which a script hands over its value. */
 const resultName = "adriftResult";
 
@@ -21,38 +25,20 @@ export function canLoadBlobs(): boolean {
   }
 }
 
-/** Evaluates an expression without side effects. The stack of a syntax error has its line, as that of any other error does. */
+/** Evaluates an expression without side effects. */
 export const evaluateAsBlob: Evaluate = (expression) => {
-  // biome-ignore lint/security/noGlobalEval: Adrift's own expressions need no lines.
-  if (!expression.endsWith(scriptName)) return globalThis.eval(expression);
+  if (!expression.endsWith(scriptName)) return evaluate(expression);
   if (expression === latest?.expression) return latest.value;
-  try {
-    load(`globalThis.${resultName} = ${expression}`);
-    latest = { expression, value: Reflect.get(globalThis, resultName) };
-    return latest.value;
-  } catch (error) {
-    if (error instanceof SyntaxError) error.stack = `${scriptName}:${lineOfSyntaxError(error)}:1`;
-    throw error;
-  }
+  load(`globalThis.${resultName} = ${expression}`);
+  latest = { expression, value: Reflect.get(globalThis, resultName) };
+  return latest.value;
 };
 
 function load(script: string): void {
-  const url = URL.createObjectURL(new Blob([script], { type: "text/javascript" }));
+  const url = URL.createObjectURL(new ScriptBlob([script], { type: "text/javascript" }));
   try {
-    importScripts(url);
+    loadScript(url);
   } finally {
     URL.revokeObjectURL(url);
   }
-}
-
-/** Only an error event has this line in all browsers. */
-function lineOfSyntaxError(error: SyntaxError): number {
-  let line = 0;
-  const readLine = (event: ErrorEvent): void => {
-    event.preventDefault();
-    line = event.lineno;
-  };
-  addEventListener("error", readLine, { once: true });
-  reportError(error);
-  return line;
 }

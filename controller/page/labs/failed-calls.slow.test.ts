@@ -2,7 +2,7 @@ import { describe, expect, inject, test } from "vitest";
 import { grade } from "../../course/grade.ts";
 import { allChecks, type CheckName } from "../../course/labs/checks.ts";
 import { traceOf } from "../../course/scenes/tracing.ts";
-import { translate } from "./translate.ts";
+import { translate } from "../../course/script/translate.ts";
 
 /** For each kind of check: a program that runs `BODY` in its second line, and the step in which that happens first. */
 const programs = [

@@ -11,14 +11,13 @@ import { useRealms } from "../../course/script/learner.ts";
 import { stackFramesMax } from "../../course/script/places.ts";
 import { canLoadBlobs, evaluateAsBlob } from "./blob-scripts.ts";
 import type { FromJudge } from "./tab-judge.ts";
+import { restrictWorker } from "./worker-realm.ts";
 
 /** A longer time between two looks at the clock is a stall of the machine, or a tab in the background. */
 const lookMsMax = 100;
 const beatEveryMs = 200;
 
 const send: (message: FromJudge) => void = postMessage.bind(globalThis);
-// A learner who calls one of these by mistake gets the terminal's error, and the worker goes on.
-for (const name of ["postMessage", "close"]) Reflect.deleteProperty(globalThis, name);
 // Chromium's ten frames may all be Adrift's, above the learner's call.
 Object.assign(Error, { stackTraceLimit: stackFramesMax });
 if (canLoadBlobs()) useRealms(() => evaluateAsBlob);
@@ -50,5 +49,7 @@ addEventListener("message", ({ data }: MessageEvent<Job>) => {
   send({ kind: "beat" });
   const answer = answerTo(data, browserChecks);
   // The learner's promises run first, and may never end.
-  setTimeout(() => send(answer));
+  setTimeout(() => send({ ...answer, isSpent: hasChangedBuiltIns() }));
 });
+// This comes last, since it removes `addEventListener` too.
+const hasChangedBuiltIns = restrictWorker();

@@ -9,7 +9,7 @@ import { type Bundle, loadLearner } from "../../course/script/learner.ts";
 import type { Action, Choices, Play } from "../../course/trace/play.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import { readTabLabs } from "../lab-files.ts";
-import { translate } from "./translate.ts";
+import { translate } from "../../course/script/translate.ts";
 
 /** The labs that run in a browser. */
 export const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);

@@ -4,8 +4,11 @@ import type { AnswerTo, Job, JudgeMessage } from "../../course/judge/jobs.ts";
 import type { Mistake } from "../../course/script/learner.ts";
 import { interrupted, type Judge } from "../../course/session.ts";
 
-/** What the worker sends. It beats when it begins a job, and then between calls of the learner's code. */
-export type FromJudge = JudgeMessage | { readonly kind: "beat" };
+/**
+ * What the worker sends. It beats when it begins a job, and then while the job makes progress. It is spent if the code has
+ * changed a built-in, as in `Array.prototype.last = …`, which the next version of the code must not inherit.
+ */
+export type FromJudge = (JudgeMessage & { readonly isSpent: boolean }) | { readonly kind: "beat" };
 
 /**
  * The worker ends endless loops itself. These limits are for all other code that does not end, and for a worker that does not
@@ -58,8 +61,10 @@ export class TabJudge implements Judge {
       worker.onmessage = ({ data }: MessageEvent<FromJudge>) => {
         hasBegun = true;
         ticks = 0;
-        if (data.kind === "answer") resolve(data.answer as AnswerTo<Given>);
-        else if (data.kind === "fault") fail(data.message);
+        if (data.kind === "fault") fail(data.message);
+        if (data.kind !== "answer") return;
+        resolve(data.answer as AnswerTo<Given>);
+        if (data.isSpent) this.close();
       };
       worker.onerror = ({ message }) => {
         // A worker that is ended while it loads may still report that.

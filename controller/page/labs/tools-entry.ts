@@ -2,7 +2,7 @@
 
 import { openEditor } from "../editor/code-editor.ts";
 import type { LabTools } from "./tools.ts";
-import { translate } from "./translate.ts";
+import { translate } from "../../course/script/translate.ts";
 
 const tools: LabTools = { bundle: translate, openEditor };
 

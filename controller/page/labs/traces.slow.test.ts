@@ -6,7 +6,7 @@ import { allChecks, type CheckName } from "../../course/labs/checks.ts";
 import { traceOf } from "../../course/scenes/tracing.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { bundleOf } from "./playing.fixture.ts";
-import { translate } from "./translate.ts";
+import { translate } from "../../course/script/translate.ts";
 
 const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);
 

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { translate } from "../../../page/labs/translate.ts";
+import { translate } from "../../script/translate.ts";
 import { grade, type LabFailure } from "../../grade.ts";
 import { hintsFor } from "../../hint.ts";
 import { findLab } from "../../lab-folders.ts";

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
-import { loopGuard } from "../../course/diagnosis/limits.ts";
-import { createPlaceFinder } from "../../course/script/places.ts";
+import { loopGuard } from "../diagnosis/limits.ts";
+import { createPlaceFinder } from "./places.ts";
 import { translate } from "./translate.ts";
 
 /** Runs a translated file, whose loops may turn `turnsMax` times. */
