@@ -55,7 +55,7 @@ export class CommandRecording extends WorldRecording {
     this.catchUp();
     for (const step of steps) {
       const draft = this.#turns[step.number - 1];
-      if (draft !== undefined && step.printed.length > 0) draft.prints = printsOf([step], 0).prints;
+      if (draft !== undefined && step.printed.length > 0) Object.assign(draft, printsOf([step], 0));
     }
     if (stop !== null) this.#stopAt(stop.number, failure);
     // The bench ends all programs after the run.

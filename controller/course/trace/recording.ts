@@ -14,6 +14,8 @@ export const lengthMax = { label: 22, line: 100, content: 600 };
 /** A step that can still change. */
 export type Draft = { -readonly [Key in keyof TraceStep]: TraceStep[Key] };
 
+type Prints = Pick<Draft, "prints" | "earlierPrints">;
+
 /** A trace under construction. */
 export class Recording {
   sides: TraceStep["sides"] = [];
@@ -25,7 +27,7 @@ export class Recording {
   readonly #frames: TraceStep[] = [];
   #panels: readonly TracedMachine[];
   /** The prints that wait for the next step; `null` unless `holdPrints` was called since the latest one. */
-  #held: readonly Print[] | null = null;
+  #held: Prints | null = null;
   /** Once set, only the verdict follows. */
   protected hasStopped = false;
 
@@ -63,18 +65,17 @@ export class Recording {
 
   /** Keeps the following prints for the next step, which can be described only after the code has run. A turn has its step already. */
   holdPrints(): void {
-    if (this.steps.at(-1)?.turn === undefined) this.#held ??= [];
+    if (this.steps.at(-1)?.turn === undefined) this.#held ??= {};
   }
 
   /** Adds a printed line to the latest step, unless prints are held. */
   print(print: Print): void {
     if (this.hasStopped) return;
-    if (this.#held !== null) {
-      this.#held = [...this.#held, print].slice(-kept.printsOfStep);
-      return;
-    }
-    const step = this.steps.at(-1);
-    if (step !== undefined) step.prints = [...(step.prints ?? []), print].slice(-kept.printsOfStep);
+    const target = this.#held ?? this.steps.at(-1);
+    if (target === undefined) return;
+    const prints = [...(target.prints ?? []), print];
+    if (prints.length > kept.printsOfStep) target.earlierPrints = (target.earlierPrints ?? 0) + 1;
+    target.prints = prints.slice(-kept.printsOfStep);
   }
 
   /** Adds a moment of the story. */
@@ -135,9 +136,9 @@ export class Recording {
 
   protected add(text: string, messages: readonly TracedMessage[] = [], isMoment = false, place = this.place): void {
     if (this.hasStopped) return;
-    const prints = this.#held ?? [];
+    const prints = this.#held;
     this.#held = null;
-    this.append({ ...this.stepOf(text, messages, isMoment, place), ...(prints.length > 0 && { prints }) });
+    this.append({ ...this.stepOf(text, messages, isMoment, place), ...prints });
   }
 
   protected append(step: Draft): void {

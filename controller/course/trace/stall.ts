@@ -30,7 +30,7 @@ export function endingInStall(steps: readonly TraceStep[], stuck: readonly strin
   }
   const [idle, last] = [steps.findLast(isOwn), steps.at(-1)];
   if (idle === undefined || last === undefined) return null;
-  const { turn: _turn, notes: _notes, prints: _prints, ...state } = last;
+  const { turn: _turn, notes: _notes, prints: _prints, earlierPrints: _earlier, ...state } = last;
   const end = { ...state, text: "The run ends.", place: null, messages: [] };
   const { node, input } = idle.turn;
   const [at, others] = [steps.indexOf(idle), withLastTimers(steps)];

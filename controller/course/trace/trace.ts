@@ -34,8 +34,9 @@ export type TraceStep = {
   readonly sides: readonly (readonly string[])[];
   /** Those that arrive or are lost in this step, and the latest of those that are on their way. */
   readonly messages: readonly TracedMessage[];
-  /** What the learner's code printed in this step. */
+  /** The last lines that the learner's code printed in this step, and how many came before them. */
   readonly prints?: readonly Print[];
+  readonly earlierPrints?: number;
 
   // Only runs of nodes have the following fields.
 

@@ -1,6 +1,7 @@
 /** One step in detail: what a node printed, received, sent and saved. */
 
 import type { ComponentChildren } from "preact";
+import { count } from "../../base/words.ts";
 import type { Field, Trace, TracedMessage, TracedTurn, TraceStep } from "../../course/trace/trace.ts";
 import { clockText } from "./clock-text.ts";
 import type { Cursor } from "./cursor.ts";
@@ -35,7 +36,7 @@ export function Inspector({ cursor: { trace, at, isPlaying } }: { readonly curso
 
 type TurnProps = { readonly step: TraceStep; readonly turn: TracedTurn; readonly trace: Trace };
 
-function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
+function Turn({ step: { prints = [], earlierPrints = 0, messages }, turn, trace }: TurnProps) {
   const { node, input, sent, saved, mismatch, timerMs, error } = turn;
   const hasTimers = trace.steps.some((step) => typeof step.turn?.timerMs === "number");
   const isChanged = saved.some(({ before }) => before !== undefined);
@@ -43,6 +44,7 @@ function Turn({ step: { prints = [], messages }, turn, trace }: TurnProps) {
     <>
       {prints.length > 0 && (
         <Part title={`${node} printed`}>
+          {earlierPrints > 0 && <small>{omittedText(earlierPrints)}</small>}
           <samp>{prints.map(({ text }) => text).join("\n")}</samp>
         </Part>
       )}
@@ -187,9 +189,10 @@ function withBareKeys(json: string): string {
 }
 
 /** A step in which no node ran. Below a diagram, what the step has not changed is hidden like the older items of a list. */
-function Contents({ step: { prints = [], messages, panels } }: { readonly step: TraceStep }) {
+function Contents({ step: { prints = [], earlierPrints = 0, messages, panels } }: { readonly step: TraceStep }) {
   return (
     <ul aria-label="Messages and states">
+      {earlierPrints > 0 && <li>{omittedText(earlierPrints)}</li>}
       {prints.map(({ node, text }) => (
         <li>
           <b>{node}</b> prints <code>{text}</code>
@@ -210,4 +213,8 @@ function Contents({ step: { prints = [], messages, panels } }: { readonly step: 
         ))}
     </ul>
   );
+}
+
+function omittedText(lines: number): string {
+  return `(${count(lines, "earlier line")} left out) `;
 }
