@@ -58,7 +58,7 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     await button(page, "Undo").waitFor();
     const position = await page.locator(".step-slider").textContent();
     await replaceCode(page, elect);
-    await settled(page, "Your code still fails");
+    await settled(page, 'the fix holds: your code passes "elect"');
     await part(page, "sent").getByText("voteGranted: true").waitFor();
     expect(await page.locator(".step-slider").textContent()).toBe(position);
     await expectOneScreen(page);
@@ -107,7 +107,7 @@ describe.skipIf(lacksBrowser)("a lab as a debugger", () => {
     expect(await button(page, "Requests").getAttribute("aria-expanded")).toBe("false");
 
     await replaceCode(page, "export const mayAnswer = () => true;");
-    await settled(page, "Your code still fails");
+    await settled(page, "Your code fails the check");
     await act(page, "Requests", "n2", "start election");
     await page.getByText('n2 receives "start election"').waitFor();
     await button(page, "Let it run").click();

@@ -104,7 +104,8 @@ test("given a run that is stuck, then taking it over does not hide its failure",
   const { problem, steps } = trace();
   await player.takeOver(steps.length - 1);
   expect(trace().problem).toBeUndefined();
-  const { text, advice } = playedWords(trace(), problem);
+  const grade = { results: [], failure: { check: "raft-elect", problem } };
+  const { text, advice } = playedWords(trace(), { checks: [], origin: player.origin, grade });
   expect(`${text} ${advice}`).toMatch(/still fails.*every node reports/);
 });
 

@@ -12,6 +12,9 @@ import { TabJudge } from "./tab-judge.ts";
 /** The run of a failure, or without one an ordinary run. */
 export type Shown = { readonly bundle: Bundle; readonly check: CheckName; readonly failure: LabFailure | null };
 
+/** Where a run comes from. */
+export type Origin = { readonly check: CheckName; readonly wasFailure: boolean };
+
 /** Records runs one at a time. A newer request replaces the one under way. */
 export class Player {
   /** `undefined` before the first run is recorded, and `null` if the code has none. It stays until the next one is ready. */
@@ -23,8 +26,8 @@ export class Player {
   readonly isBusy = signal(false);
   readonly #judge: Pick<TabJudge, "ask" | "close">;
   #shown: Shown | null = null;
-  /** The check whose run `trace` is. */
-  #check: CheckName | null = null;
+  /** The check whose run `trace` is, and whether that was a failure before it was taken over. */
+  #origin: Origin | null = null;
   /** The learner's moves; `null` unless the run is taken over. */
   #play: Play | null = null;
   /** Counts the requests. */
@@ -34,12 +37,16 @@ export class Player {
     this.#judge = judge;
   }
 
+  get origin(): Origin | null {
+    return this.#origin;
+  }
+
   /** Shows a run of this code. While the run is taken over, its moves are played with this code instead. */
   async show(shown: Shown): Promise<void> {
     const before = this.#shown;
     this.#shown = shown;
     const isSameRun = this.#play !== null || (before?.check === shown.check && before.failure === shown.failure);
-    if (!isSameRun || before?.bundle.code !== shown.bundle.code) await this.#record();
+    if (!isSameRun || before?.bundle.code !== shown.bundle.code || this.mistake.value !== null) await this.#record();
   }
 
   /** Continues by hand after the step with this index. */
@@ -79,15 +86,15 @@ export class Player {
     const version = this.#version;
     if (this.isBusy.value) this.#judge.close();
     this.isBusy.value = true;
-    const check = (play && this.#check) ?? shown.check;
+    const origin = (play && this.#origin) ?? { check: shown.check, wasFailure: shown.failure !== null };
     const job = play
-      ? ({ kind: "play", bundle: shown.bundle, check, play } as const)
+      ? ({ kind: "play", bundle: shown.bundle, check: origin.check, play } as const)
       : ({ kind: "trace", ...shown } as const);
     const answer = await this.#judge.ask(job).catch((error: unknown) => ({ problem: messageOf(error), place: null }));
     if (version !== this.#version) return;
     this.isBusy.value = false;
     if ("trace" in answer) {
-      this.#check = check;
+      this.#origin = origin;
       this.mistake.value = null;
       this.trace.value = answer.trace;
     } else {

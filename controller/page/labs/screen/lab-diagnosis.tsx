@@ -35,7 +35,8 @@ export function LabDiagnosis({ attempt, guide, more }: LabDiagnosisProps) {
   if (mistake !== null) return <Diagnosis kind="stops">{explained(mistake)}</Diagnosis>;
   if (player.isTakenOver.value) {
     const isGraded = result !== null && "results" in result && !attempt.isChecking.value;
-    const { kind, text, advice } = playedWords(trace ?? {}, isGraded ? (result.failure?.problem ?? null) : undefined);
+    const grading = { checks: lab.checks, origin: player.origin, grade: isGraded ? result : null };
+    const { kind, text, advice } = playedWords(trace ?? {}, grading);
     return (
       <Diagnosis kind={kind} advice={advice && withCode(advice)}>
         <Problem text={text} />

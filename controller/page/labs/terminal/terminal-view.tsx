@@ -22,7 +22,7 @@ export function TerminalView({ lab, run, player, tools }: OpenedTerminalRun) {
   const files = useFiles(run.files, tools, cursor.trace.steps[cursor.at]);
   const names = run.files.map(({ name }) => name);
   const isPlaceLinked = failure.problem.split(/[\s(),]+|\.(?!\S)/).includes(failure.place ?? "");
-  const played = playedWords(trace ?? {}, failure.problem);
+  const played = playedWords(trace ?? {}, { checks: lab.checks, origin: null, grade: { results: [], failure } });
   const advice = <p>{failure.rule ? withCode(`Check this rule. ${failure.rule}`) : guaranteeOf(failure, lab)}</p>;
   return (
     <main class="lab workbench">
