@@ -109,6 +109,8 @@ function runChecks(
   for (const [at, name] of names.entries()) {
     const check = checkOf(checks, name);
     const { failure, isRepeated, ...found } = run(check, learner, at);
+    const timeout = learner.timeout();
+    if (timeout !== null) return timeout;
     results.push({ check: name, isPassed: failure === null, ...found });
     if (failure === null) continue;
     const diagnosed = { ...diagnose(check, learner, failure), check: name };

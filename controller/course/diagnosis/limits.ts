@@ -8,18 +8,29 @@ export const loopGuard = { name: "adriftLoop", every: 64 } as const;
 
 const callMsMax = 1_000;
 const runMsMax = { search: 5_000, repetition: 30_000 };
+/** For all runs of one check, or for all random runs at the end. The model answers need a few seconds. */
+export const checkSecondsMax = 120;
 /** Ends a loop that fills the memory in less than `callMsMax`. */
 const iterationsMax = 2_000_000;
 /** Shortening a failure repeats it hundreds of times, so a loop that was endless once gets less patience. */
 const repeatedIterationsMax = 5_000;
+/** Looking up a line takes a millisecond, and an endless recursion may send thousands of messages in one call. */
+const linesPerCallMax = 100;
 /** Reading the clock takes longer than a small call. */
 const callsPerLook = 16;
 
 /** The limits of one script. */
 export class Limits {
   lastCalled: CallableFunction | null = null;
+  /** The function that was called when the check ran out of time. From then on, each call throws. */
+  calledAtTimeout: CallableFunction | null = null;
+  /** When the script was loaded, which each job does anew. */
+  readonly #loadedMs = pulse.watcher?.workedMs() ?? 0;
+  #calls = 0;
   /** Calls of the learner's code that have not returned. They nest if a check's function calls the code back. */
   #depth = 0;
+  /** The lines that were looked up in the outermost call. */
+  #lines = 0;
   /** When a loop of the outermost call first looked at the clock; `null` before that. */
   #loopingSinceMs: number | null = null;
   /** By loop that was endless: its iterations from now on. */
@@ -40,8 +51,10 @@ export class Limits {
   enter(called: CallableFunction): void {
     this.lastCalled = called;
     if (this.#depth === 0) {
+      this.#checkTimeOfCheck(called);
       this.#countCall();
       this.#loopingSinceMs = null;
+      this.#lines = 0;
       pulse.watcher?.onPulse(true);
     }
     this.#depth += 1;
@@ -53,6 +66,12 @@ export class Limits {
     if (this.#depth === 0) pulse.watcher?.onPulse(false);
   }
 
+  /** Whether there is time to look up the running line once more. */
+  mayFindLine(): boolean {
+    this.#lines += 1;
+    return this.#lines <= linesPerCallMax;
+  }
+
   /** Throws if a loop has run for too long. */
   onLoop(loop: number, iterations: number): void {
     const nowMs = pulse.watcher?.workedMs() ?? 0;
@@ -60,6 +79,13 @@ export class Limits {
     if (nowMs - this.#loopingSinceMs < callMsMax && iterations < (this.#endless.get(loop) ?? iterationsMax)) return;
     this.#endless.set(loop, Math.min(iterations, repeatedIterationsMax));
     throw new LearnerMistake("The code does not return. Does this loop end?");
+  }
+
+  #checkTimeOfCheck(called: CallableFunction): void {
+    this.#calls += 1;
+    const workedMs = this.#calls % callsPerLook === 0 ? (pulse.watcher?.workedMs() ?? 0) - this.#loadedMs : 0;
+    if (workedMs > checkSecondsMax * 1_000) this.calledAtTimeout ??= called;
+    if (this.calledAtTimeout !== null) throw new Overrun("The check has run out of time.");
   }
 
   #countCall(): void {

@@ -38,8 +38,8 @@ export type GraderMessage =
 /** The result of a lab. `checksPassed` counts those before the last step. */
 export type Judged = { readonly result: LabResult; readonly checksPassed: number };
 
-/** A stage is a check of a program in another language. On Linux, a wait for a processor does not count. */
-const secondsMax = { compiling: 20, check: 120, stage: 1_800 };
+/** A stage is a check of a program in another language. On Linux, a wait for a processor does not count. A check normally ends itself sooner. */
+const secondsMax = { compiling: 20, check: 180, stage: 1_800 };
 
 const args = [sourceEntry, new URL("./grader-process.ts", import.meta.url).href];
 

@@ -47,7 +47,12 @@ export function bundleOfLab(lab: Lab, name: string): Promise<Bundle | Mistake> {
   if (isExperiment(name)) return bundle(lab.path, name);
   const contents = readProgram(lab, name);
   const file = name.endsWith(".patch") ? lab.file : name;
-  const stdin = { contents, sourcefile: basename(file), resolveDir: join(lab.path, dirname(file)), loader: "ts" } as const;
+  const stdin = {
+    contents,
+    sourcefile: basename(file),
+    resolveDir: join(lab.path, dirname(file)),
+    loader: "ts",
+  } as const;
   return compile(lab.path, file, contents, { stdin });
 }
 

@@ -8,7 +8,7 @@ import { Misuse } from "../../../device/node/turns.ts";
 import { createRandom, type Random } from "../../../device/random.ts";
 import { AbsentFields, type Reading } from "../diagnosis/absent-fields.ts";
 import { Journal, type Step } from "../diagnosis/journal.ts";
-import { Limits, loopGuard } from "../diagnosis/limits.ts";
+import { checkSecondsMax, Limits, loopGuard } from "../diagnosis/limits.ts";
 import { LearnerMistake } from "../diagnosis/mistakes.ts";
 import { Crossing, type Evaluate } from "../judge/border.ts";
 import type { Looks } from "../trace/world-recording.ts";
@@ -57,6 +57,8 @@ export type Learner = {
   lineOfCode(...pieces: readonly string[]): string | null;
   /** The line at which the function begins that a check has called last. It stands in for the line of a wrong result. */
   lineOfLastCall(): string | null;
+  /** Why the check was stopped, if it has taken too long. Its result then means nothing. */
+  timeout(): Mistake | null;
   /** Present if the script has probes. */
   readonly watcher: Watcher | undefined;
   readonly journal: Journal;
@@ -99,6 +101,10 @@ export function errorText(error: unknown): string {
   // WebKit quotes the whole call, with the code that Adrift has inserted into it.
   return text.replace(/^Error: (?=.)/, "").replace(/ is not a function\. \(In '.*/s, " is not a function");
 }
+
+const tooSlow =
+  `The program was stopped, because one check took more than ${checkSecondsMax} s. ` +
+  "Does this function run far more often than it must, for example from a very short timer?";
 
 /** Indirect eval, which sees only globals. */
 // biome-ignore lint/security/noGlobalEval: running the learner's text is the purpose, in a process or worker of its own.
@@ -156,12 +162,14 @@ export function loadLearner(bundle: Bundle, url = scriptName): Learner {
     const lines = code.slice(0, offset + 1).split("\n");
     return offset < 0 ? null : placeAt(lines.length, lines.at(-1)?.length ?? 1);
   };
+  const lineOfFunction = (called: CallableFunction) => learner.lineOfCode(Function.prototype.toString.call(called));
   const learner: Learner = {
     bundle,
     instantiate: toLearner.back.carry(run),
     lineOfCode: (...pieces) =>
       placeOfOffset(pieces.reduce((from, piece) => (from < 0 ? from : code.indexOf(piece, from)), 0)),
-    lineOfLastCall: () => limits.lastCalled && learner.lineOfCode(Function.prototype.toString.call(limits.lastCalled)),
+    lineOfLastCall: () => limits.lastCalled && lineOfFunction(limits.lastCalled),
+    timeout: () => limits.calledAtTimeout && { problem: tooSlow, place: lineOfFunction(limits.calledAtTimeout) },
     watcher,
     journal,
     findAbsentFields(watched) {
@@ -172,7 +180,10 @@ export function loadLearner(bundle: Bundle, url = scriptName): Learner {
     substitutes,
     random: null,
     entropy: createRandom("crypto"),
-    lineOf: (error = new Error("here")) => placeOfError(error, placeAt),
+    lineOf(error) {
+      if (error !== undefined) return placeOfError(error, placeAt);
+      return limits.mayFindLine() ? placeOfError(new Error("here"), placeAt) : null;
+    },
   };
   learner.instantiate();
   return learner;

@@ -2,6 +2,7 @@
 
 import type { Body, Handlers, Message, Node, NodeStart, Program, Request } from "../../../device/node/index.ts";
 import type { Hosting } from "../../../sim/nodes/node-host.ts";
+import { limitInstantTimers } from "../diagnosis/instant-timers.ts";
 import { lineField } from "../diagnosis/message-text.ts";
 import { startWatched } from "../diagnosis/watched-node.ts";
 import { beat } from "../judge/pulse.ts";
@@ -18,6 +19,7 @@ import { substitutesOfNode } from "./missing-globals.ts";
 export function learnersProgram(learner: Learner, start: Program, isShown = false): Required<Hosting> & Program {
   const program: Program = (node) => {
     beat();
+    limitInstantTimers(node);
     return start(isShown ? withLines(node, learner) : node);
   };
   learner.journal.clear();

@@ -11,7 +11,7 @@ import type { Reason } from "../../course/work/versions.ts";
 import { revision, stateOfStep } from "../tab/progress.ts";
 import { Player } from "./player.ts";
 import { TabDesk } from "./tab-desk.ts";
-import { TabJudge } from "./tab-judge.ts";
+import { TabJudge, untilWorkerIsServed, WorkerNotLoaded } from "./tab-judge.ts";
 import type { TabLab } from "./tab-lab.ts";
 import type { LabTools } from "./tools.ts";
 
@@ -216,8 +216,19 @@ export class Attempt {
   #then(work: () => Promise<void>): void {
     const version = this.#version;
     this.#work = this.#work.then(work).catch((error: unknown) => {
-      if (version === this.#version) this.showFault(error);
+      if (version !== this.#version) return;
+      this.showFault(error);
+      if (error instanceof WorkerNotLoaded) void this.#retry(version);
     });
+  }
+
+  /** Begins again once the server is back, unless the code changes first. */
+  async #retry(version: number): Promise<void> {
+    const isWanted = () => version === this.#version;
+    await untilWorkerIsServed(isWanted);
+    if (!isWanted()) return;
+    if (this.isCoding.value) this.#checkAfter(0);
+    else this.showExample();
   }
 }
 

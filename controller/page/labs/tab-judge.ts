@@ -21,7 +21,21 @@ const hang: Mistake = {
     "The program was stopped, because one step did not end in time. Does a recursion never end, or has a value grown very large?",
   place: null,
 };
-const notLoaded = "labs-judge.js could not be loaded. Check that the page's server still runs.";
+const workerFile = "labs-judge.js";
+const retryEveryMs = 1_000;
+
+/** The worker's script could not be fetched, or did not start. */
+export class WorkerNotLoaded extends Error {
+  constructor() {
+    super(`${workerFile} could not be loaded. Check that the page's server still runs.`);
+  }
+}
+
+/** Resolves when the server sends the worker's script again, or when that is no longer wanted. */
+export async function untilWorkerIsServed(isWanted: () => boolean): Promise<void> {
+  do await new Promise((resolve) => setTimeout(resolve, retryEveryMs));
+  while (isWanted() && !(await fetch(workerFile, { method: "HEAD" }).catch(() => null))?.ok);
+}
 
 /** Judges code in a worker, one job at a time. Starts another worker when code has hung. */
 export class TabJudge implements Judge {
@@ -41,19 +55,19 @@ export class TabJudge implements Judge {
 
   /** Rejects with a plain message if the worker itself fails. */
   ask<Given extends Job>(job: Given): Promise<AnswerTo<Given>> {
-    const worker = this.#worker ?? new Worker("labs-judge.js");
+    const worker = this.#worker ?? new Worker(workerFile);
     this.#worker = worker;
     let timer = 0;
     return new Promise<AnswerTo<Given>>((resolve, reject) => {
       let hasBegun = false;
       let ticks = 0;
-      const fail = (message: string): void => {
-        reject(new Error(message));
+      const fail = (error: Error): void => {
+        reject(error);
         this.close();
       };
       timer = setInterval(() => {
         ticks += 1;
-        if (ticks > silence.ticksToBeginMax) fail(notLoaded);
+        if (ticks > silence.ticksToBeginMax) fail(new WorkerNotLoaded());
         if (!hasBegun || ticks <= silence.ticksMax) return;
         resolve(hang);
         this.close();
@@ -61,14 +75,14 @@ export class TabJudge implements Judge {
       worker.onmessage = ({ data }: MessageEvent<FromJudge>) => {
         hasBegun = true;
         ticks = 0;
-        if (data.kind === "fault") fail(data.message);
+        if (data.kind === "fault") fail(new Error(data.message));
         if (data.kind !== "answer") return;
         resolve(data.answer as AnswerTo<Given>);
         if (data.isSpent) this.close();
       };
       worker.onerror = ({ message }) => {
         // A worker that is ended while it loads may still report that.
-        if (worker === this.#worker) fail(message || notLoaded);
+        if (worker === this.#worker) fail(message ? new Error(message) : new WorkerNotLoaded());
       };
       this.#cancel = () => resolve(interrupted);
       worker.postMessage(job);
