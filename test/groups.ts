@@ -90,6 +90,8 @@ export const gate: readonly Group[] = [
       "test/zookeeper/encrypted",
       "test/page/start",
       "test/page/debugger",
+      "test/page/one-verdict",
+      "test/page/ticks",
       "test/page/small-window",
       "test/real-servers/power-cut",
     ),

@@ -19,7 +19,13 @@ async function gradeOf(when: string, earlier: EarlierFailure | null) {
     const wrong = (start, end, timeout, drift) => (${when} ? end + 9 * timeout : right(start, end, timeout, drift));
     module.exports = { ...module.exports, leaseUntil: wrong };`;
   const bundle = async () => ({ ...answer, code });
-  const desk = { source: "", progress: { isPassed: false, earlier }, bundle, bundleExample: bundle };
+  const desk = {
+    source: "",
+    progress: { isPassed: false, earlier },
+    identify: () => ({}),
+    bundle,
+    bundleExample: bundle,
+  };
   const result = await new LabSession(lab, desk, judge).grade({ onProgress() {}, isCancelled: () => false });
   return { result, progress: desk.progress };
 }

@@ -7,23 +7,20 @@ import type { LabDescription } from "./lab.ts";
 import type { CheckName } from "./labs/checks.ts";
 import type { Bundle, Mistake } from "./script/learner.ts";
 import type { Instruction } from "./steps/instruction.ts";
+import type { Progress, Subject } from "./work/progress.ts";
 
 /** Where the learner works: a folder, or a browser tab. */
 export type Desk = {
   /** The learner's code, or `null` if the file is missing. */
   readonly source: string | null;
   progress: Progress;
+  /** What a verdict on `source` is about, if the program consists of these files. */
+  identify(source: string | null, files: readonly string[]): Subject;
   /** Compiles the learner's file. */
   bundle(): Promise<Bundle | Mistake>;
   /** Compiles the program that answers the lab's question. */
   bundleExample(): Promise<Bundle | Mistake>;
 };
-
-/** What is kept about a lab between two sessions. */
-export type Progress = { readonly isPassed: boolean; readonly earlier: EarlierFailure | null };
-
-/** That of a lab which has never been graded. */
-export const noProgress: Progress = { isPassed: false, earlier: null };
 
 /** Runs learners' code where it can hang or crash without harm. */
 export type Judge = {
@@ -73,18 +70,27 @@ export class LabSession {
     this.#instructions = instructions;
   }
 
-  /** Grades the learner's code. What failed last time runs first. */
+  /** Grades the learner's code, and stores the verdict. What failed last time runs first. */
   async grade(follower: Follower): Promise<Result> {
-    const code = await this.#desk.bundle();
-    if ("problem" in code) return code;
+    const desk = this.#desk;
+    const { source } = desk;
+    const code = await desk.bundle();
+    const subject = desk.identify(source, "problem" in code ? [] : JSON.parse(code.map).sources);
+    const result = "problem" in code ? code : await this.#gradeBundle(code, follower);
+    // The page has no verdict on a program in several files.
+    if (!follower.isCancelled() && !("needsOtherFiles" in result)) storeVerdict(desk, subject, result);
+    return result;
+  }
+
+  #gradeBundle(bundle: Bundle, follower: Follower): Promise<Result> {
     const ask = async (job: Job & { readonly kind: "grade" | "seeds" }) =>
-      await this.#withFindings(await this.#judge.ask(job), code);
-    return await gradeStages(
+      await this.#withFindings(await this.#judge.ask(job), bundle);
+    return gradeStages(
       this.#lab,
-      this.#desk,
-      (check, earlier) => ask({ kind: "grade", bundle: code, checks: [check], earlier }),
+      this.#desk.progress.earlier,
+      (check, earlier) => ask({ kind: "grade", bundle, checks: [check], earlier }),
       follower,
-      (passed) => ask({ kind: "seeds", bundle: code, passed, round: 0 }),
+      (passed) => ask({ kind: "seeds", bundle, passed, round: 0 }),
     );
   }
 
@@ -124,20 +130,18 @@ export class LabSession {
 }
 
 /**
- * Grades one check at a time, and updates the progress. The result ends with the first check that fails, whichever has run
- * first. Which one that is depends on the code alone: the case of an earlier failure is only shown sooner, and in place of
- * another failure of its check.
+ * Grades one check at a time. The result ends with the first check that fails, whichever has run first. Which one that is
+ * depends on the code alone: the case of the `earlier` failure is only shown sooner, and in place of another failure of its check.
  *
  * @param gradeLate Runs when all checks have passed.
  */
 export async function gradeStages(
   lab: LabDescription,
-  desk: Pick<Desk, "progress">,
+  earlier: EarlierFailure | null,
   gradeStage: (check: CheckName, earlier: EarlierFailure | null) => Promise<Result>,
   follower: Follower,
   gradeLate?: (passed: readonly CheckResult[]) => Promise<Result>,
 ): Promise<Result> {
-  const { earlier } = desk.progress;
   const run = async (name: string, job: () => Promise<Result>): Promise<Result> => {
     if (follower.isCancelled()) return interrupted;
     follower.onProgress(name);
@@ -166,11 +170,15 @@ export async function gradeStages(
   const result = await verdict().finally(() => clearTimeout(timer));
   if ("problem" in result) return result;
   const isSameCheck = early?.failure && early.failure.check === result.failure?.check;
-  const { results, failure } = isSameCheck
-    ? { results: [...result.results.slice(0, -1), ...early.results], failure: early.failure }
-    : result;
-  desk.progress = { isPassed: failure === null, earlier: failure && { check: failure.check, again: failure.again } };
-  return { results, failure };
+  if (!isSameCheck) return { results: result.results, failure: result.failure };
+  return { results: [...result.results.slice(0, -1), ...early.results], failure: early.failure };
+}
+
+/** Call this unless the grading was cancelled. Code that does not run leaves the earlier failure for the next version. */
+export function storeVerdict(desk: Pick<Desk, "progress">, subject: Subject, result: Result): void {
+  const failure = "problem" in result ? desk.progress.earlier : result.failure;
+  const earlier = failure && { check: failure.check, again: failure.again };
+  desk.progress = { isPassed: isPassed(result), earlier, ...subject };
 }
 
 /** Whether the code runs, and has passed all checks. */

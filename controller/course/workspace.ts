@@ -6,6 +6,7 @@ import { fileURLToPath } from "node:url";
 import { z } from "zod";
 import { plainText } from "../../device/spelling/words.ts";
 import { orElse } from "../base/file-system.ts";
+import { version as release } from "../base/version.ts";
 import { replaceFile } from "../base/whole-file.ts";
 import { hasProgram } from "../experiment/programs/program-experiment.ts";
 import { goFilesIn } from "../tester/programs/go-build.ts";
@@ -16,11 +17,12 @@ import { realRunsFile } from "./labs/20-the-real-thing/real-servers.ts";
 import { bundle, bundleOfLab } from "./script/bundle.ts";
 import { isExperiment, secondRunFile } from "./script/experiment-bundle.ts";
 import { type Bundle, emptyFile, type Mistake } from "./script/learner.ts";
-import { type Desk, noProgress, type Progress } from "./session.ts";
+import type { Desk } from "./session.ts";
 import { stampOf } from "./terminal/stamp.ts";
 import { CodeFile, readText } from "./work/code-file.ts";
 import { filesOf, followProgram } from "./work/continued-work.ts";
 import { withLinksFrom } from "./work/page-links.ts";
+import { checksumOf, hasPassedWith, noProgress, type Progress, type Subject } from "./work/progress.ts";
 import { isEarlierStart } from "./work/starting-code.ts";
 import { supplyFile } from "./work/supplied-file.ts";
 
@@ -112,7 +114,7 @@ export class Workspace implements Desk {
 
   /** The note for a learner who has not passed the lab that this one continues; otherwise `undefined`. */
   get earlyNote(): string | undefined {
-    return this.#earlier?.progress.isPassed || this.progress.isPassed ? undefined : this.#lab.continues?.note;
+    return this.#earlier?.isPassed || this.isPassed ? undefined : this.#lab.continues?.note;
   }
 
   /** The prediction in `answers.yaml`, or `null`. */
@@ -201,12 +203,38 @@ export class Workspace implements Desk {
     return readText(join(this.path, file))?.split("\n")[Number(line) - 1]?.trim() ?? null;
   }
 
+  /** Whether the program has passed as it is now. */
+  get isPassed(): boolean {
+    return hasPassedWith(this.source, this.progress);
+  }
+
+  identify(source: string | null, programFiles: readonly string[]): Subject {
+    const names = [...programFiles, ...(this.command === null ? [] : [files.command])];
+    const others = names.filter((name) => name !== this.#lab.file).map((name) => [name, this.#checksumOf(name)]);
+    return { code: checksumOf(source), ...(others.length > 0 && { otherFiles: Object.fromEntries(others) }), release };
+  }
+
+  /** Its `code` is `null` if a part of the program other than the lab's file has changed. */
   get progress(): Progress {
-    return orElse(() => this.#readJson(files.progress) as Progress, noProgress);
+    const stored = orElse(() => this.#readJson(files.progress) as Progress, null);
+    if (stored === null) return noProgress;
+    if (stored.code === undefined) {
+      const { release: _release, ...subject } = this.identify(this.codeFile().latest?.source ?? this.source, []);
+      return { ...stored, ...subject };
+    }
+    const { otherFiles = {} } = stored;
+    const isSame = Object.entries(otherFiles).every(([name, checksum]) => this.#checksumOf(name) === checksum);
+    return isSame && files.command in otherFiles === (this.command !== null) ? stored : { ...stored, code: null };
   }
 
   set progress(progress: Progress) {
     if (this.exists) this.store(files.progress, progress);
+  }
+
+  /** A verdict of 0.7.0 or earlier is about the code that Adrift saw last. Call this before Adrift sees other code. */
+  upgradeProgress(): void {
+    const { isPassed, code } = orElse(() => this.#readJson(files.progress) as Progress, noProgress);
+    if (isPassed && code === undefined) this.store(files.progress, this.progress);
   }
 
   /** Writes a file of JSON into the folder, such as the runs on a real bench that the judge compares with simulated ones. */
@@ -255,6 +283,10 @@ export class Workspace implements Desk {
   get #libraries(): readonly string[] {
     const { path, anyLanguage, adapters = [] } = this.#lab;
     return (anyLanguage === undefined ? adapters : [anyLanguage.library]).map((file) => join(path, file));
+  }
+
+  #checksumOf(name: string): number {
+    return checksumOf(orElse(() => readText(join(this.path, name)), null));
   }
 
   /** Throws if the file is missing or malformed. */

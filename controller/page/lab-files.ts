@@ -1,6 +1,7 @@
 /** The labs, for the page. */
 
 import { posix } from "node:path";
+import { version } from "../base/version.ts";
 import { readLabs } from "../course/lab-folders.ts";
 import { readProgram } from "../course/lab-programs.ts";
 import { isExperiment } from "../course/script/experiment-bundle.ts";
@@ -14,6 +15,7 @@ export function readTabLabs(): readonly TabLab[] {
     const taskOf = (name: string): string => linkedToManual(textOf(name), `docs/labs/${lab.name}/${name}`);
     return {
       ...lab,
+      release: version,
       task: taskOf("README.md"),
       protocol: lab.anyLanguage === undefined ? null : taskOf(lab.anyLanguage.protocol),
       instructions: readInstructions({ ...lab, path }),

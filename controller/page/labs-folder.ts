@@ -9,14 +9,22 @@ import { leaveToOwner } from "../base/whole-file.ts";
 import { labSchema } from "../course/lab.ts";
 import { readLabs } from "../course/lab-folders.ts";
 import { readFinishedSteps, stepsFile } from "../course/syllabus/read-progress.ts";
-import { readText } from "../course/work/code-file.ts";
+import { readText, serialsSchema } from "../course/work/code-file.ts";
+import { tiedTo } from "../course/work/progress.ts";
 import { supplyFile } from "../course/work/supplied-file.ts";
-import { reasons, type Version } from "../course/work/versions.ts";
+import { includes, onDisk, reasons, type Version } from "../course/work/versions.ts";
 import { editorSettings, labsFolderName, Workspace } from "../course/workspace.ts";
 import { type FolderWork, finished, isLab, type StepWork } from "./labs/store/step-work.ts";
 
 const stepsMax = 10_000;
 const earlierSchema = z.object({ check: labSchema.shape.checks.element.shape.check, again: z.json() });
+const progressSchema = z.strictObject({
+  isPassed: z.boolean(),
+  // An earlier release may have stored the failure of a check that no longer exists.
+  earlier: earlierSchema.nullable().catch(null),
+  code: z.number().nullable().exactOptional(),
+  release: z.string().max(100).exactOptional(),
+});
 
 /** A browser's work on one step, and in `shared` what it last read from the folder. */
 export const changeSchema = z.object({
@@ -24,9 +32,10 @@ export const changeSchema = z.object({
   source: z.string().max(1_000_000, "The code has more than a million characters. Shorten it.").optional(),
   author: z.string().max(100).default("browser"),
   serial: z.number().default(0),
+  serials: serialsSchema,
   prediction: z.string().optional(),
-  // An earlier release may have stored the failure of a check that no longer exists.
-  progress: z.object({ isPassed: z.boolean(), earlier: earlierSchema.nullable().catch(null) }).optional(),
+  // A verdict on a program with other files is a terminal's, which the browser has only read.
+  progress: progressSchema.optional().catch(undefined),
   versions: z.array(z.object({ source: z.string(), atMs: z.int().min(0), reason: z.enum(reasons) })).default([]),
   shared: z.object({ source: z.string().optional(), prediction: z.string().optional() }).default({}),
 });
@@ -66,9 +75,11 @@ export class LabsFolder {
 
   /** A lab's earlier versions. */
   versions(id: string): readonly Version[] {
-    const code = this.#workspace(id).codeFile();
+    const workspace = this.#workspace(id);
+    workspace.upgradeProgress();
+    const code = workspace.codeFile();
     if (existsSync(code.latestPath)) code.noteChange();
-    this.#leaveToOwner([code.versionsFolder]);
+    this.#leaveToOwner([workspace.path, code.versionsFolder]);
     return code.versions;
   }
 
@@ -77,6 +88,7 @@ export class LabsFolder {
     if (!isLab(change.id)) return change.progress?.isPassed === true ? this.#finish(change.id) : {};
     const workspace = this.#workspace(change.id);
     if (workspace.source === null) workspace.prepare();
+    workspace.upgradeProgress();
     merge(change, workspace);
     const { versionsFolder } = workspace.codeFile();
     this.#leaveToOwner([this.#path, workspace.path, versionsFolder]);
@@ -136,23 +148,29 @@ export class LabsFolder {
 }
 
 /** A browser replaces only what it has seen or written itself. Otherwise, its code becomes a version. */
-function merge({ source, author, serial, prediction, progress, versions, shared }: Change, workspace: Workspace): void {
+function merge(change: Change, workspace: Workspace): void {
+  const { source, author, serial, prediction, progress, versions, shared } = change;
   const code = workspace.codeFile();
   const present = code.noteChange();
   for (const version of versions) code.add(version);
-  if (source !== undefined && source !== shared.source && source !== present.source) {
-    // The response to this tab's previous change may have been lost.
-    const isOwn = present.author === author && present.serial < serial;
-    if (isOwn || present.source === shared.source || workspace.isStart(present.source))
-      code.replace({ source, author, serial }, "edit");
+  const isLate = includes(present.serials, change);
+  if (source !== undefined && source !== shared.source && source !== present.source && !isLate) {
+    // The browser may not have the response to the previous change yet, from this tab or another.
+    const serials = { ...change.serials, ...(author !== onDisk && serial > 0 && { [author]: serial }) };
+    if (includes(serials, present) || present.source === shared.source || workspace.isStart(present.source))
+      code.replace({ source, author, serial, serials }, "edit");
     else code.add({ source, atMs: Date.now(), reason: "conflict" });
   }
   const mayPredict = [null, shared.prediction].includes(workspace.prediction) && prediction !== workspace.prediction;
   if (mayPredict && prediction !== undefined && /^[a-z]$/.test(prediction)) workspace.predict(prediction);
   const isSameProgram = workspace.command === null && workspace.source === (source ?? workspace.start);
-  if (progress !== undefined && isSameProgram) workspace.progress = progress;
+  if (progress !== undefined && isSameProgram) workspace.progress = tiedTo(workspace.source, progress);
 }
 
-function workIn({ exists, source, prediction, progress }: Workspace): StepWork {
-  return exists ? { source: source ?? undefined, prediction: prediction ?? undefined, progress } : {};
+function workIn(workspace: Workspace): StepWork {
+  if (!workspace.exists) return {};
+  const { source, prediction, progress } = workspace;
+  const { latest } = workspace.codeFile();
+  const serials = latest?.source === source ? latest?.serials : undefined;
+  return { source: source ?? undefined, serials, prediction: prediction ?? undefined, progress };
 }

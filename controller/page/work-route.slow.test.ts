@@ -64,6 +64,20 @@ test("given a lost response, then the tab's next change is written, but a late e
   expect(readFileSync(file, "utf8")).toBe("code 3");
 });
 
+test("given a tab that types on top of another's change, then either may arrive first, and the newer code stays", async () => {
+  const first = { source: "one", author: "tab 1", serial: 1, serials: { "tab 1": 1 } };
+  const second = { source: "one two", author: "tab 2", serial: 2, serials: { "tab 1": 1, "tab 2": 2 } };
+  for (const changes of [
+    [first, second],
+    [second, first],
+  ]) {
+    const { file, post, answerTo } = await serve();
+    for (const change of changes) await post("write", change);
+    expect(readFileSync(file, "utf8")).toBe("one two");
+    expect((await answerTo("versions")).map(({ reason }) => reason)).not.toContain("conflict");
+  }
+});
+
 test.each([
   { origin: "https://example.org" },
   { origin: "http://127.0.0.1:1" },

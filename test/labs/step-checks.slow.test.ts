@@ -11,10 +11,10 @@ import { allChecks } from "../../controller/course/labs/checks.ts";
 import { checkSteps, stepChecks } from "../../controller/course/labs/step-checks.ts";
 import { applyPatch } from "../../controller/course/patch.ts";
 import type { Bundle } from "../../controller/course/script/learner.ts";
+import { translate } from "../../controller/course/script/translate.ts";
 import { failureIn } from "../../controller/course/session.ts";
 import { readInstructions } from "../../controller/course/steps/read-instructions.ts";
 import { readSteps } from "../../controller/course/steps/read-steps.ts";
-import { translate } from "../../controller/course/script/translate.ts";
 
 const labs = ["2", "19", "21", "23"].map(findLab);
 

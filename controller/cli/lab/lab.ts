@@ -64,6 +64,7 @@ export async function lab(
   if (options.open === true && isExperiment(found.file))
     throw new UserError(`Lab ${found.number} has no code to step through: leave out --open.`);
   const workspace = new Workspace(found, join(shell.folder, labsFolderName, found.name));
+  workspace.upgradeProgress();
   if (options.versions === true) return listVersions(shell, workspace.editedFile);
   if (options.restore !== undefined) return restoreVersion(shell, workspace.editedFile, options.restore);
   workspace.prepare();

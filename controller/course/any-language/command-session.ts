@@ -19,7 +19,7 @@ import { stageOf, stageOutcome } from "../labs/19-your-own-raft/checks.ts";
 import { violationIn } from "../labs/19-your-own-raft/raft-rules.ts";
 import type { CheckName } from "../labs/checks.ts";
 import type { Mistake } from "../script/learner.ts";
-import { type Follower, failureIn, gradeStages, type Result, type Session } from "../session.ts";
+import { type Follower, failureIn, gradeStages, type Result, type Session, storeVerdict } from "../session.ts";
 import type { TracedRun } from "../terminal/terminal-run.ts";
 import type { Workspace } from "../workspace.ts";
 import { diagnoseRun, diagnoseStart, type LabPaths } from "./command-diagnosis.ts";
@@ -54,7 +54,7 @@ export function commandSession(lab: Lab, workspace: Workspace, words: readonly s
     if (workspace.isInGo) follower.onProgress("that it builds (the first build takes a minute)");
     return { command: findCommand(undefined, words, folder), folder, path: folder };
   }
-  function grade(follower: Follower): Promise<Result> {
+  async function grade(follower: Follower): Promise<Result> {
     // All stages share one build.
     let command: LabCommand | undefined;
     async function gradeStage(check: CheckName, earlier: EarlierFailure | null): Promise<Result> {
@@ -70,7 +70,11 @@ export function commandSession(lab: Lab, workspace: Workspace, words: readonly s
         return { problem: `${error.message}\n\nThe command runs in ${folder}.`, place: null };
       }
     }
-    return gradeStages(lab, workspace, gradeStage, follower);
+    const files = readProgramFiles(workspace).map(({ name }) => name);
+    const subject = workspace.identify(workspace.source, files);
+    const result = await gradeStages(lab, workspace.progress.earlier, gradeStage, follower);
+    if (!follower.isCancelled()) storeVerdict(workspace, subject, result);
+    return result;
   }
   return {
     grade,

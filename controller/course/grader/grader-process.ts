@@ -25,7 +25,8 @@ import { Judge, type Launcher } from "../judge/judge.ts";
 import { startRestricted } from "../judge/processes.ts";
 import type { Lab } from "../lab.ts";
 import type { CheckName } from "../labs/checks.ts";
-import { gradeStages, isPassed, LabSession, noProgress, type Result } from "../session.ts";
+import { gradeStages, isPassed, LabSession, type Result } from "../session.ts";
+import { noProgress } from "../work/progress.ts";
 import { Workspace } from "../workspace.ts";
 import { buildSubmission } from "./go-submission.ts";
 import { type GraderMessage, type GraderTask, type LabResult, longerRounds } from "./grader.ts";
@@ -83,8 +84,13 @@ async function gradeLab(task: GraderTask): Promise<LabResult> {
     return judge.ask(job);
   };
   // The learner's own session gives the verdict, but neither reads nor changes the learner's progress.
-  const compiled = () => Promise.resolve(bundle);
-  const desk = { source, progress: noProgress, bundle: compiled, bundleExample: () => workspace.bundleExample() };
+  const desk = {
+    source,
+    progress: noProgress,
+    identify: () => ({ code: null }),
+    bundle: () => Promise.resolve(bundle),
+    bundleExample: () => workspace.bundleExample(),
+  };
   const verdict = await new LabSession(lab, desk, { ask, interrupt: () => judge?.interrupt() }).grade(follower);
   if (seed === null || !isPassed(verdict)) return verdict;
   let longer: Result = verdict;
@@ -117,8 +123,7 @@ async function gradeProgram(words: readonly string[], task: GraderTask): Promise
     if (testRun.judged.verdict === "unknown" && "problem" in result) throw new MachineFault(result.problem);
     return result;
   }
-  const gradeAll = (cases: Cases) =>
-    gradeStages(lab, { progress: noProgress }, (check) => gradeStage(check, cases), follower);
+  const gradeAll = (cases: Cases) => gradeStages(lab, null, (check) => gradeStage(check, cases), follower);
   const verdict = await gradeAll(usualCases);
   if (seed === null || !isPassed(verdict)) return verdict;
   return { ...(await gradeAll({ firstSeed: seed, runs: longerCommandRuns })), isOfLongerSearch: true };

@@ -21,7 +21,7 @@ export function readProgress(folder: string): StateOf {
 export function readLabState(folder: string, lab: Lab): StepState {
   const workspace = new Workspace(lab, join(folder, labsFolderName, lab.name));
   if (!workspace.exists) return "new";
-  return workspace.progress.isPassed ? "passed" : "begun";
+  return workspace.isPassed ? "passed" : "begun";
 }
 
 /** The ids of the finished steps other than labs, from the folder `my-labs`. */

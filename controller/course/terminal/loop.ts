@@ -69,7 +69,7 @@ export async function runLoop(setting: LoopSetting): Promise<boolean> {
   } finally {
     loop.endDebugging();
   }
-  return setting.workspace.progress.isPassed;
+  return setting.workspace.isPassed;
 }
 
 class Loop {

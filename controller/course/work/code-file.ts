@@ -13,8 +13,10 @@ import { codeBytesMax } from "../../base/file-system.ts";
 import { replaceFile } from "../../base/whole-file.ts";
 import { onDisk, type Reason, reasons, type Version, versionsAfter, withVersion } from "./versions.ts";
 
+/** The schema of `Serials`. */
+export const serialsSchema = z.record(z.string().max(100), z.number()).optional();
 /** `serial` grows with each change by one author. */
-const latestSchema = z.object({ source: z.string(), author: z.string(), serial: z.number() });
+const latestSchema = z.object({ source: z.string(), author: z.string(), serial: z.number(), serials: serialsSchema });
 type Latest = z.infer<typeof latestSchema>;
 
 export class CodeFile {
@@ -46,9 +48,14 @@ export class CodeFile {
     return found.sort((one, other) => one.number - other.number);
   }
 
+  /** The code that Adrift saw last; `undefined` if it has seen no change. */
+  get latest(): Latest | undefined {
+    return latestSchema.safeParse(parseJson(readText(this.latestPath) ?? "")).data;
+  }
+
   /** Returns the present code. If another program has changed it, keeps the earlier code as a version. */
   noteChange(): Latest {
-    const latest = latestSchema.safeParse(parseJson(readText(this.latestPath) ?? "")).data;
+    const { latest } = this;
     const present = { source: readText(this.path) ?? this.start, author: onDisk, serial: 0 };
     if (present.source === (latest?.source ?? this.start)) return latest ?? present;
     const reason = present.source === this.start ? "reset" : "edit";

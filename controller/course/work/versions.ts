@@ -1,6 +1,7 @@
 /** The rules for earlier versions of a lab's code. They are the same in a browser's storage and in `my-labs`. */
 
 import { count } from "../../base/words.ts";
+import { editBetween } from "./edits.ts";
 
 /** Why a version was kept. These words are stored. */
 export const reasons = ["edit", "rewrite", "elsewhere", "conflict", "reset", "load", "restore"] as const;
@@ -11,6 +12,17 @@ export type Version = { readonly source: string; readonly atMs: number; readonly
 
 /** A lab's code, if it has any, and the id of the tab that wrote it, or `onDisk`. */
 export type Code = { readonly source?: string | undefined; readonly author?: string | undefined };
+
+/** By tab: the serial number of its latest change that some code contains. */
+export type Serials = Readonly<Record<string, number>>;
+
+/** Whether code with these serial numbers contains a change. */
+export function includes(
+  serials: Serials | undefined,
+  { author = "", serial = 0 }: { readonly author?: string | undefined; readonly serial?: number | undefined },
+): boolean {
+  return (serials?.[author] ?? -1) >= serial;
+}
 
 /** The author of code that was found in the lab's file. */
 export const onDisk = "disk";
@@ -71,11 +83,8 @@ function kindOfEdit({ source = "", author }: Code, next: Code): Reason {
 
 /** How many characters a change removes. Lines that it only moves or indents do not count. */
 function lostLength(old: string, next: string): number {
-  const shorter = Math.min(old.length, next.length);
-  let [head, tail] = [0, 0];
-  while (head < shorter && old[head] === next[head]) head += 1;
-  while (head + tail < shorter && old.at(-1 - tail) === next.at(-1 - tail)) tail += 1;
-  const changedLines = (text: string) => text.slice(head, text.length - tail).match(/\S.*/g) ?? [];
-  const remaining = new Set(changedLines(next));
-  return changedLines(old).reduce((sum, line) => sum + (remaining.has(line) ? 0 : line.length), 0);
+  const { from, to, insert } = editBetween(old, next);
+  const linesOf = (text: string) => text.match(/\S.*/g) ?? [];
+  const remaining = new Set(linesOf(insert));
+  return linesOf(old.slice(from, to)).reduce((sum, line) => sum + (remaining.has(line) ? 0 : line.length), 0);
 }

@@ -5,6 +5,7 @@ import { javascript } from "@codemirror/lang-javascript";
 import { EditorState, type Line, Transaction } from "@codemirror/state";
 import { EditorView, keymap } from "@codemirror/view";
 import { basicSetup } from "codemirror";
+import { editBetween } from "../../course/work/edits.ts";
 import type { EditorSettings, LabEditor } from "../labs/tools.ts";
 import { codeTheme } from "./code-theme.ts";
 import { runMarks, setRunMarks } from "./run-marks.ts";
@@ -35,14 +36,9 @@ export function openEditor(parent: HTMLElement, { label, source, isPlain, onChan
   if (!isPlain) void addTypes(view);
   return {
     replace(text) {
-      const { doc, selection } = view.state;
-      const insert = view.state.toText(text);
-      if (insert.eq(doc)) return;
-      view.dispatch({
-        changes: { from: 0, to: doc.length, insert },
-        selection: { anchor: Math.min(selection.main.head, insert.length) },
-        annotations: Transaction.remote.of(true),
-      });
+      // Only the part that differs is replaced, so that the cursor keeps its place in the rest.
+      const changes = editBetween(view.state.doc.toString(), view.state.toText(text).toString());
+      view.dispatch({ changes, annotations: Transaction.remote.of(true) });
     },
     markRun: (marks) => view.dispatch({ effects: setRunMarks.of(marks) }),
     reveal(first, last = first) {

@@ -1,8 +1,8 @@
 import { expect, test } from "vitest";
 import { grade } from "../../course/grade.ts";
 import { allChecks } from "../../course/labs/checks.ts";
-import { readTabLabs } from "../lab-files.ts";
 import { translate } from "../../course/script/translate.ts";
+import { readTabLabs } from "../lab-files.ts";
 
 const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);
 

@@ -5,6 +5,7 @@ import { type CourseStep, effortOf } from "../../course/syllabus/course.ts";
 import { links } from "../links.ts";
 import { course, hrefOf } from "../tab/page-course.ts";
 import { stateOf } from "../tab/progress.ts";
+import { lacksVerdict, rechecked } from "./recheck.ts";
 import type { TabLab } from "./tab-lab.ts";
 import { WorkFile } from "./work-file.tsx";
 
@@ -49,7 +50,7 @@ function Row({ step, lab }: { readonly step: CourseStep; readonly lab: TabLab | 
       <a href={`#${lab.name}`}>
         <span class="number">{lab.number}</span> <strong>{lab.title}</strong>
         <span class="minutes">{effortOf(step)}</span>
-        <span class="state">{marks[stateOf(step)]}</span>
+        <span class="state">{markOf(step, lab)}</span>
         {lab.needsTerminal && (
           <p>
             A part of this lab happens on a real bench, so it needs a terminal: <code>adrift lab {lab.number}</code>
@@ -58,4 +59,9 @@ function Row({ step, lab }: { readonly step: CourseStep; readonly lab: TabLab | 
       </a>
     </li>
   );
+}
+
+function markOf(step: CourseStep, lab: TabLab): string {
+  if (!lacksVerdict(lab)) return marks[stateOf(step)];
+  return rechecked.value.includes(lab) ? "… checking" : "… not checked";
 }

@@ -12,6 +12,7 @@ import { stepToGoOn } from "../tab/step/place.ts";
 import { keepNamesUnbroken } from "../tab/unbroken-text.ts";
 import { App, type AppProps } from "./app.tsx";
 import { Attempt } from "./attempt.ts";
+import { startRechecking } from "./recheck.ts";
 import { openStore } from "./store/open-store.ts";
 import type { TabLab } from "./tab-lab.ts";
 import { fetchRun, openRun } from "./terminal/open-run.ts";
@@ -26,6 +27,8 @@ const shown = signal<AppProps>({ labs: [], attempt: null, fault: null });
 
 /** Loaded while the learner reads the list. */
 const toolsLoaded = loadScript("labs-tools.js");
+/** Ends the checks that run while the list is shown. */
+let stopRechecking: (() => void) | null = null;
 
 keepNamesUnbroken();
 reportErrorsOf(start);
@@ -43,7 +46,6 @@ async function start(): Promise<void> {
   const [response] = await Promise.all([fetch("labs.json"), openStore()]);
   shown.value = { ...shown.value, labs: (await response.json()) as readonly TabLab[] };
   await open();
-  await toolsLoaded;
 }
 
 /** Opens the step named in the URL, or the list. `#19/code` skips the lab's question, and `#19/run` is the terminal's run. */
@@ -59,6 +61,8 @@ async function open(): Promise<void> {
   if (given !== location.hash) return;
   shown.value.terminalRun?.player.close();
   shown.value.attempt?.close();
+  stopRechecking?.();
+  stopRechecking = null;
   const terminalRun = lab && run && openRun(lab, run, adriftLabTools);
   const attempt = lab === undefined || view === "run" ? null : new Attempt(lab, adriftLabTools);
   if (view === "code") attempt?.begin();
@@ -67,6 +71,8 @@ async function open(): Promise<void> {
   const shownStep = place === undefined ? step : stepBeforeManual();
   const unknown = shownStep === undefined && !["", "#all"].includes(given) ? given : undefined;
   shown.value = { ...shown.value, step: shownStep, unknown, place, attempt, terminalRun };
+  await toolsLoaded;
+  if (shown.value.step === undefined) stopRechecking ??= startRechecking(shown.value.labs, adriftLabTools);
 }
 
 function stepBeforeManual(): CourseStep | undefined {

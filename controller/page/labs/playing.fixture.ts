@@ -6,10 +6,10 @@ import type { Check } from "../../course/check.ts";
 import { applyPatch } from "../../course/patch.ts";
 import { Playground } from "../../course/play/playground.ts";
 import { type Bundle, loadLearner } from "../../course/script/learner.ts";
+import { translate } from "../../course/script/translate.ts";
 import type { Action, Choices, Play } from "../../course/trace/play.ts";
 import type { Trace } from "../../course/trace/trace.ts";
 import { readTabLabs } from "../lab-files.ts";
-import { translate } from "../../course/script/translate.ts";
 
 /** The labs that run in a browser. */
 export const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);

@@ -31,6 +31,7 @@ test("lab 23 has the code of lab 19 until the learner changes it, and never chan
     .map((lab) => new TabDesk(lab, { bundle: expect.unreachable }));
   expect(later.source).toBe(earlier.source);
   earlier.replace("my Raft", "edit");
+  expect(later.follow()).toBe(true);
   later.replace(`${later.source} with snapshots`, "edit");
   earlier.replace(`${earlier.source} again`, "edit");
   expect([earlier.source, later.source]).toEqual(["my Raft again", "my Raft with snapshots"]);

@@ -1,64 +1,75 @@
 /** A learner's desk in the tab. The browser keeps the code between two visits. */
 
 import type { Bundle, Mistake } from "../../course/script/learner.ts";
-import { type Desk, noProgress, type Progress } from "../../course/session.ts";
-import { onDisk, type Reason } from "../../course/work/versions.ts";
+import type { Desk } from "../../course/session.ts";
+import { mergeEdits } from "../../course/work/edits.ts";
+import { checksumOf, noProgress, type Progress, type Subject } from "../../course/work/progress.ts";
+import type { Reason } from "../../course/work/versions.ts";
 import { keep, readKept, stateOfStep } from "../tab/progress.ts";
-import { changeCode, startOf } from "./store/code.ts";
+import { sourceOf } from "./store/code.ts";
+import { type CodeWriter, codeWriter } from "./store/code-writer.ts";
 import type { TabLab } from "./tab-lab.ts";
 import type { LabTools } from "./tools.ts";
 
 export class TabDesk implements Desk {
   readonly #lab: TabLab;
-  readonly #subject: string;
+  readonly #id: string;
   readonly #tools: Pick<LabTools, "bundle">;
+  readonly #writer: CodeWriter;
   /** The code that this tab last wrote or followed. */
   #known: string;
-  /** Whether that code is from another tab. That tab stores its grade, so that both do not write one record. */
-  #isFollowingTab = false;
 
-  constructor(lab: TabLab, tools: Pick<LabTools, "bundle">) {
+  constructor(lab: TabLab, tools: Pick<LabTools, "bundle">, writer = codeWriter) {
+    this.#writer = writer;
     this.#lab = lab;
-    this.#subject = `lab ${lab.name}`;
+    this.#id = `lab ${lab.name}`;
     this.#tools = tools;
     this.#known = this.source;
   }
 
   get source(): string {
-    return readKept(this.#subject).source ?? startOf(this.#lab);
+    return sourceOf(this.#lab);
   }
 
+  /** An edit keeps what another tab has written since this one last followed. `follow` then reports the merged code. */
   replace(source: string, reason: Reason): void {
+    this.#writer.restore();
+    const merged = reason === "edit" ? mergeEdits(this.#known, source, this.source) : source;
     this.#known = source;
-    this.#isFollowingTab = false;
-    changeCode(this.#subject, source, reason);
+    this.#writer.change(this.#lab, merged, reason);
   }
 
   /** Returns whether another tab or an editor has changed the code since the last call. */
   follow(): boolean {
-    const { source = startOf(this.#lab), author } = readKept(this.#subject);
+    const { source } = this;
     if (source === this.#known) return false;
     this.#known = source;
-    this.#isFollowingTab = author !== onDisk;
     return true;
   }
 
   get prediction(): string | null {
-    return readKept(this.#subject).prediction ?? null;
+    return readKept(this.#id).prediction ?? null;
   }
 
   set prediction(choice: string) {
-    keep(this.#subject, { prediction: choice, workedAtMs: Date.now() });
+    keep(this.#id, { prediction: choice, workedAtMs: Date.now() });
   }
 
   get progress(): Progress {
-    return readKept(this.#subject).progress ?? noProgress;
+    return readKept(this.#id).progress ?? noProgress;
   }
 
   set progress(progress: Progress) {
     // The grade of a lab whose folder was removed must not create it again.
-    const isBegun = stateOfStep(this.#subject) !== "new";
-    if (isBegun && !this.#isFollowingTab) keep(this.#subject, { progress });
+    if (stateOfStep(this.#id) === "new") return;
+    // Code that has passed no longer follows the lab that this one continues.
+    if (progress.isPassed && readKept(this.#id).source === undefined)
+      this.#writer.change(this.#lab, this.source, "edit");
+    keep(this.#id, { progress });
+  }
+
+  identify(source: string | null): Subject {
+    return { code: checksumOf(source), release: this.#lab.release };
   }
 
   bundle(): Promise<Bundle | Mistake> {

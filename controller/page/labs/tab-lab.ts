@@ -4,6 +4,8 @@ import type { Lab } from "../../course/lab.ts";
 import type { Instruction } from "../../course/steps/instruction.ts";
 
 export type TabLab = Omit<Lab, "path"> & {
+  /** The version of Adrift that the checks are from. */
+  readonly release: string;
   /** The task, as Markdown. */
   readonly task: string;
   /** In a lab for any language: the page on its messages, as Markdown. */

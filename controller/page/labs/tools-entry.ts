@@ -1,8 +1,8 @@
 /** The entry point of the script that contains the editor and the compiler. */
 
+import { translate } from "../../course/script/translate.ts";
 import { openEditor } from "../editor/code-editor.ts";
 import type { LabTools } from "./tools.ts";
-import { translate } from "../../course/script/translate.ts";
 
 const tools: LabTools = { bundle: translate, openEditor };
 

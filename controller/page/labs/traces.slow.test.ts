@@ -4,9 +4,9 @@ import { findLab } from "../../course/lab-folders.ts";
 import { readProgram } from "../../course/lab-programs.ts";
 import { allChecks, type CheckName } from "../../course/labs/checks.ts";
 import { traceOf } from "../../course/scenes/tracing.ts";
+import { translate } from "../../course/script/translate.ts";
 import { readTabLabs } from "../lab-files.ts";
 import { bundleOf } from "./playing.fixture.ts";
-import { translate } from "../../course/script/translate.ts";
 
 const labs = readTabLabs().filter(({ needsTerminal }) => !needsTerminal);
 

@@ -31,7 +31,7 @@ export function WorkPlace({ labs }: { readonly labs: readonly TabLab[] }) {
       ) : (
         <p role="alert">
           {warning}{" "}
-          <button type="button" class="quiet" onClick={() => saveWork("", labs)}>
+          <button type="button" class="quiet" onClick={() => saveWork(labs)}>
             Save it as a file
           </button>
         </p>

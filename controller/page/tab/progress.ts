@@ -2,6 +2,7 @@
 
 import { type Signal, signal } from "@preact/signals-core";
 import type { CourseStep, StepState } from "../../course/syllabus/course.ts";
+import { hasPassedWith } from "../../course/work/progress.ts";
 import type { Code, Version } from "../../course/work/versions.ts";
 import { finished, type StepWork } from "../labs/store/step-work.ts";
 import { withStorage } from "./access/browser-storage.ts";
@@ -21,6 +22,8 @@ export type Kept = StepWork &
     readonly instruction?: number;
     /** When the learner last worked on the step in this browser. Looking at it is no work. */
     readonly workedAtMs?: number;
+    /** Only in the record `learner`: the name for saved work. */
+    readonly name?: string;
     /** Only in a story that is not finished. */
     readonly bookmark?: Bookmark | undefined;
   };
@@ -80,7 +83,7 @@ export function noteWork(id: string): void {
 
 export function stateOfStep(id: string): StepState {
   const { source, prediction, progress } = readKept(id);
-  return progress?.isPassed === true ? "passed" : (prediction ?? source) === undefined ? "new" : "begun";
+  return hasPassedWith(source, progress) ? "passed" : (prediction ?? source) === undefined ? "new" : "begun";
 }
 
 /** Only its checks pass a lab. A tick for a lab in a terminal has a record of its own, which no grading reads. */

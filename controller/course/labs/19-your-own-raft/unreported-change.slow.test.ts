@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
-import { translate } from "../../script/translate.ts";
 import { grade, type LabFailure } from "../../grade.ts";
 import { hintsFor } from "../../hint.ts";
 import { findLab } from "../../lab-folders.ts";
 import { readProgram } from "../../lab-programs.ts";
 import { traceOf } from "../../scenes/tracing.ts";
 import type { Bundle } from "../../script/learner.ts";
+import { translate } from "../../script/translate.ts";
 import { failureIn } from "../../session.ts";
 import { readInstructions } from "../../steps/read-instructions.ts";
 import { ticksOf } from "../../steps/ticks.ts";

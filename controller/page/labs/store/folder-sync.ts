@@ -2,13 +2,16 @@
 
 import { signal } from "@preact/signals-core";
 import { messageOf } from "../../../../device/errors.ts";
-import { onDisk, type Version, versionsAfter, withVersion } from "../../../course/work/versions.ts";
+import { includes, onDisk, type Version, versionsAfter, withVersion } from "../../../course/work/versions.ts";
 import { type Kept, keep, keptIds, readKept, revision } from "../../tab/progress.ts";
+import { codeWriter } from "./code-writer.ts";
 import { type FolderWork, isLab, type StepWork } from "./step-work.ts";
 
 const sendAfterMs = 200;
 const pollEveryMs = 1_500;
 const timeoutMs = 10_000;
+/** The tab in which the learner types sends the changes. Others wait this long, in case it is closed. */
+const typingMs = 3_000;
 /** A request can outlive its page only up to 64 KiB, and a character takes at most three bytes. */
 const keepaliveLengthMax = 20_000;
 
@@ -36,10 +39,6 @@ export async function shareWithFolder(isPolling: boolean): Promise<void> {
   };
   revision.subscribe(() => {
     dueMs = 0;
-  });
-  // The tab in which the learner types sends the changes. This one waits, so that both do not write one record.
-  addEventListener("storage", () => {
-    dueMs = performance.now() + pollEveryMs;
   });
   addEventListener("focus", run);
   addEventListener("visibilitychange", () => (!document.hidden || hasUnsent()) && run());
@@ -79,12 +78,16 @@ async function exchange(): Promise<string | null> {
 
 async function send(id: string): Promise<void> {
   const sent = readKept(id);
-  if (!isUnsent(sent)) return;
+  const isTypedElsewhere =
+    sent.author !== codeWriter.author && Math.abs(Date.now() - (sent.workedAtMs ?? 0)) < typingMs;
+  if (!isUnsent(sent) || (sent.source !== sent.shared?.source && isTypedElsewhere)) return;
   const versions = sent.versions?.filter(({ isSettled }) => !isSettled);
   const progress = isSame(sent.progress, sent.shared?.progress) ? undefined : sent.progress;
   const shared = await post<StepWork>("write", { ...sent, id, versions, progress });
-  if (![shared.source, sent.shared?.source].includes(sent.source)) keep(id, { hasConflict: true });
   adopt(id, sent, shared);
+  const isRefused = ![shared.source, sent.shared?.source].includes(sent.source);
+  if (isRefused && readKept(id).source === shared.source && !includes(shared.serials, sent))
+    keep(id, { hasConflict: true });
 }
 
 /** Takes over the folder's work, except for what the learner has changed since `sent` was read. */
@@ -93,7 +96,7 @@ function adopt(id: string, sent: Kept, shared: StepWork): void {
   const isReplaced = shared.source !== sent.source;
   // If both sides have new code, the next exchange finds the conflict.
   if (!isSame(now.shared, sent.shared) || (isReplaced && now.source !== sent.source)) return;
-  const code = isReplaced ? { source: shared.source, author: onDisk } : now;
+  const code = isReplaced ? { source: shared.source, author: onDisk, serials: shared.serials ?? now.serials } : now;
   const newer = now.versions?.filter((version) => !sent.versions?.some((each) => isSame(each, version))) ?? [];
   const versions = versionsAfter(now.versions ?? [], now, { ...code, reason: "edit", atMs: Date.now() });
   keep(id, {
@@ -103,6 +106,8 @@ function adopt(id: string, sent: Kept, shared: StepWork): void {
     versions: versions.map((version) => (newer.includes(version) ? version : { ...version, isSettled: true })),
     shared,
   });
+  // The file wins over this tab's edit, unless its code is another tab's.
+  codeWriter.restore();
 }
 
 function isUnsent(kept: Kept): boolean {

@@ -1,6 +1,7 @@
 /** Starts the store for the page of the labs. */
 
 import { canStore, revision, unstored } from "../../tab/progress.ts";
+import { codeWriter } from "./code-writer.ts";
 import { hasUnsent, shareWithFolder } from "./folder-sync.ts";
 
 const wasRefused = !canStore();
@@ -8,6 +9,7 @@ const wasRefused = !canStore();
 /** Resolves once the records are up to date, or the server has failed to answer. */
 export async function openStore(): Promise<void> {
   addEventListener("storage", () => {
+    codeWriter.restore();
     revision.value += 1;
   });
   addEventListener("beforeunload", (event) => {

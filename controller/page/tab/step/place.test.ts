@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { pathOf } from "../../../course/syllabus/course.ts";
 import { readCourse } from "../../../course/syllabus/read-course.ts";
-import { changeCode } from "../../labs/store/code.ts";
+import { codeWriter } from "../../labs/store/code-writer.ts";
 import { finished } from "../../labs/store/step-work.ts";
 import { finishStep, keep, noteWork, stateOf, unstored } from "../progress.ts";
 import { addressToGoOn, bookmarkOf, firstUnread, hasBegun, noteGuess, noteRead, stepToGoOn } from "./place.ts";
@@ -9,6 +9,7 @@ import { addressToGoOn, bookmarkOf, firstUnread, hasBegun, noteGuess, noteRead, 
 const path = pathOf(readCourse());
 const length = 18;
 const labId = (number: number): string => path.find(({ lab }) => lab?.number === number)?.id ?? expect.unreachable();
+const labOf = (number: number) => ({ name: labId(number).replace("lab ", ""), start: "" });
 const goOn = (): string => addressToGoOn(stepToGoOn(path) ?? expect.unreachable());
 
 /** Presses Next on the steps `from` to `to`, which count from 1. */
@@ -68,13 +69,13 @@ test("after a later story for a class, the place returns with the learner", () =
 test("repeating a finished step, and optional steps, leave the place alone", () => {
   read("copies");
   finishStep("try lock");
-  changeCode(labId(11), "// begun", "edit");
+  codeWriter.change(labOf(11), "// begun", "edit");
   read("copies", 1, 5);
   read("copies");
   noteWork("try lock");
   finishStep("try lock");
   finishStep("paper raft");
-  changeCode(labId(1), "// begun", "edit");
+  codeWriter.change(labOf(1), "// begun", "edit");
   expect(goOn()).toBe("labs.html#11");
   expect(addressToGoOn(path[0])).toBe("#story/copies/1");
 });
@@ -86,8 +87,8 @@ test("a sequel that is passed early does not skip the steps before it", () => {
 });
 
 test("loaded work and records without times go on from the furthest step", () => {
-  changeCode(labId(9), "// begun", "load");
-  changeCode(labId(4), "// begun", "load");
+  codeWriter.change(labOf(9), "// begun", "load");
+  codeWriter.change(labOf(4), "// begun", "load");
   keep("story copies", finished);
   expect(goOn()).toBe("labs.html#9");
 });
