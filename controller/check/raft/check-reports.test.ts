@@ -76,6 +76,7 @@ test.each([
   ["leader completeness", [...committed, "c candidate 2, vote 2 c", "b follower 2, vote 2 c, log 2 1", "c leader 2"]],
   ["state machine safety", [...committed, "c follower 2, log 1 2=8", "c commit 1"]],
   ["one vote in a term", [...elected, "b vote 1 c"]],
+  ["one vote in a term", [...elected, "c candidate 1, vote 1 c", "c restarts, follower 1", "c vote 1 a"]],
   ["terms never fall", [...elected, "b follower 0"]],
   ["a node is in the latest term that it has seen", [...stored, "c log 1 1=7"]],
   ["a leader has the votes of a majority", ["a candidate 1, vote 1 a", "a leader 1"]],
@@ -96,6 +97,14 @@ test.each([
   [
     "a crash erases a vote that no leader needed",
     [...elected, "c follower 1, vote 1 a", "c restarts, follower 0", "c candidate 1, vote 1 c"],
+  ],
+  [
+    "a crash erases a candidacy with its term",
+    [...elected, "c candidate 1, vote 1 c", "c restarts, follower 0", "c follower 1, vote 1 a"],
+  ],
+  [
+    "a candidate crashes between the saves of its term and its vote",
+    [...elected, "c candidate 1, vote 1 c, awaits", "c restarts, follower 1", "c vote 1 a"],
   ],
   ["a crash erases a copy that no commit needed", [...committed, "c follower 1, log 1 1=7", "c restarts, follower 1"]],
   [

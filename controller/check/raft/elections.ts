@@ -17,7 +17,7 @@ export class Elections {
   readonly #reports: Reports;
   readonly #logs: Logs;
   readonly #earliest: Earliest;
-  /** By boot and term. A vote that a crash has erased does not bind the node, unless a leader has counted it. */
+  /** By boot and term. A vote that a crash has erased binds the node only if a leader has counted it, or as `#keptCandidacy`. */
   readonly #votes = new Map<Boot, Map<number, Vote>>();
   readonly #latestRoles = new Map<Boot, Step>();
 
@@ -70,13 +70,15 @@ export class Elections {
     if (earlier !== undefined && isHalfDone(vote, "later")) return;
     const first = earlier === undefined || isHalfDone(earlier, "earlier") ? vote : earlier;
     this.#votes.set(boot, votes.set(term, first));
-    if (first.candidate !== candidate) {
+    const binding = first.candidate === candidate ? (this.#keptCandidacy(boot, term) ?? first) : first;
+    if (binding.candidate !== candidate) {
+      const [when, rule] = binding === first ? ["", rules.oneVote] : [" before its restart", rules.persist];
       this.#earliest.note(event.atUs, () => ({
         property: "one vote in a term",
-        nodes: [...new Set([event.node, first.candidate, candidate])],
-        problem: `${event.node} votes for ${candidate} in term ${term}, in which it has voted for ${first.candidate}.`,
-        rule: rules.oneVote,
-        reports: [first.step.event, event],
+        nodes: [...new Set([event.node, binding.candidate, candidate])],
+        problem: `${event.node} votes for ${candidate} in term ${term}, in which it has voted for ${binding.candidate}${when}.`,
+        rule,
+        reports: [binding.step.event, event],
       }));
     } else if (term > step.termMax) {
       this.#earliest.note(event.atUs, () => ({
@@ -87,6 +89,17 @@ export class Elections {
         reports: [event],
       }));
     }
+  }
+
+  /** The node's vote for itself before a restart in the same term. That vote began the term, so the two are saved together. */
+  #keptCandidacy(boot: Boot, term: number): Vote | undefined {
+    const { boots, slack } = this.#reports;
+    const own = boots.get(boot.node) ?? [];
+    const before = own[own.indexOf(boot) - 1];
+    if (before === undefined || boot.restoredTerm !== term) return undefined;
+    const vote = this.#votes.get(before)?.get(term);
+    // A program may save them one after the other, and crash in between.
+    return vote?.candidate === boot.node && vote.step.handlerEndUs + slack.reportUs < before.endUs ? vote : undefined;
   }
 
   #addLeader(leader: Moment): void {

@@ -36,10 +36,11 @@ export type StageRecord = {
  * - `snap`: sends up to 51 requests, until the leader takes a snapshot.
  * - `rejoin:A`: like `agree`, and `A` must catch up within 20 round trips.
  * - `small`: like `agree`, and logs and saved states must be small within ten election timeouts.
+ * - `rush`: sends overlapping writes without a pause, until each node has taken a snapshot. That is due as in `small`.
  */
 const laterVerbs = {
   withNodes: ["resend", "stale", "tail", "rejoin"],
-  alone: ["lose", "retry", "fill", "grow", "snap", "small"],
+  alone: ["lose", "retry", "fill", "grow", "snap", "small", "rush"],
 } as const;
 /**
  * The steps that name nodes.

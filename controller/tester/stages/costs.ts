@@ -4,7 +4,8 @@ import { stringifyExact } from "../../../device/node/exact-json.ts";
 import { count, grouped } from "../../base/words.ts";
 import { rules } from "../../check/raft/rules.ts";
 import { isClient } from "../clients/clients.ts";
-import { agree, type StageContext, Stall, until, type Waiting } from "./progress.ts";
+import { agree, limitUsOf, pause, type StageContext, Stall, until, type Waiting } from "./progress.ts";
+import type { Sessions } from "./sessions.ts";
 
 const roundTripsMax = 20;
 /** How many committed entries may follow a node's snapshot. */
@@ -13,6 +14,8 @@ export const uncompactedMax = 50;
 const savedLengthMax = { base: 10_000, perClient: 200 };
 /** A node may take its snapshots from a timer. */
 const compactionTimeouts = 10;
+/** How many of each fit into an election timeout. A round trip outlasts several requests, so the leader is never idle. */
+const rushPerTimeout = { requests: 25, messageDelays: 16 };
 
 /** Like `agree`, and limits the round trips that each of these nodes needs. @throws {Stall} */
 export function* rejoin(scene: StageContext, nodes: readonly string[]): Waiting {
@@ -43,10 +46,48 @@ export function* staySmall(scene: StageContext): Waiting {
       () => compactionTimeouts * view.timeoutUs,
     );
     const problem = excessOf(scene, node);
-    if (problem === null) continue;
-    const property = "the saved state stays small";
-    throw new Stall({ property, atUs: world.nowUs, nodes: [node], problem, rule: rules.compact, reports: [] });
+    if (problem !== null) throw excess(scene, node, problem);
   }
+}
+
+/** Keeps the leader busy until each node of the majority has a snapshot with one of these requests. @throws {Stall} */
+export function* rush(scene: StageContext, sessions: Sessions, note: (text: string) => void): Waiting {
+  const { world, network, view } = scene;
+  if (network.isDisturbed) return;
+  yield* agree(scene);
+  const nodes = network.majority();
+  const leader = view.leaderOf(nodes);
+  if (leader === undefined) return;
+  note(`Clients send ${leader} writes without a pause.`);
+  const { commitIndex: before, term } = view.of(leader);
+  const endUs = world.nowUs + limitUsOf(scene);
+  const lacking = () => nodes.filter((node) => view.of(node).snapshotIndex <= before);
+  /** By node: when its snapshot is due. Set once it has too many entries. */
+  const duesUs = new Map<string, number>();
+  network.delayUs = Math.round(view.timeoutUs / rushPerTimeout.messageDelays);
+  while (lacking().length > 0 && view.of(leader).term === term && world.nowUs < endUs) {
+    sessions.overlap(leader);
+    yield* pause(world, view.timeoutUs / rushPerTimeout.requests);
+    for (const node of lacking().filter((each) => view.of(each).commitIndex - before > uncompactedMax)) {
+      const dueUs = duesUs.get(node) ?? world.nowUs + compactionTimeouts * view.timeoutUs;
+      duesUs.set(node, dueUs);
+      if (world.nowUs < dueUs) continue;
+      throw excess(scene, node, `${longLogText(scene, node)} That also holds while clients keep sending requests.`);
+    }
+  }
+  network.delayUs = 0;
+  yield* sessions.insist();
+}
+
+function excess({ world }: StageContext, node: string, problem: string): Stall {
+  const property = "the saved state stays small";
+  return new Stall({ property, atUs: world.nowUs, nodes: [node], problem, rule: rules.compact, reports: [] });
+}
+
+function longLogText({ view }: StageContext, node: string): string {
+  const { commitIndex, snapshotIndex } = view.of(node);
+  const snapshot = snapshotIndex === 0 ? "has reported no snapshot" : `its snapshot ends at entry ${snapshotIndex}`;
+  return `${node} has committed ${commitIndex} entries, and ${snapshot}. At most ${uncompactedMax} may stay in the log.`;
 }
 
 /**
@@ -67,12 +108,10 @@ function roundTrips({ world, view }: StageContext, leader: string, follower: str
   return Math.ceil(legs / 2);
 }
 
-function excessOf({ world, view }: StageContext, node: string): string | null {
+function excessOf(scene: StageContext, node: string): string | null {
+  const { world, view } = scene;
   const { commitIndex, snapshotIndex } = view.of(node);
-  if (commitIndex - snapshotIndex > uncompactedMax) {
-    const snapshot = snapshotIndex === 0 ? "has reported no snapshot" : `its snapshot ends at entry ${snapshotIndex}`;
-    return `${node} has committed ${commitIndex} entries, and ${snapshot}. At most ${uncompactedMax} may stay in the log.`;
-  }
+  if (commitIndex - snapshotIndex > uncompactedMax) return longLogText(scene, node);
   const saved = world.savedBy(node);
   // The state of a process is kept as a text.
   const { length } = typeof saved === "string" ? saved : stringifyExact(saved);

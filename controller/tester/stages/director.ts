@@ -18,7 +18,7 @@ import type { Lag } from "../programs/host-listener.ts";
 import type { Director, DirectorParts } from "../run/director.ts";
 import { audit } from "./audit.ts";
 import { ClusterView } from "./cluster-view.ts";
-import { rejoin, staySmall, uncompactedMax } from "./costs.ts";
+import { rejoin, rush, staySmall, uncompactedMax } from "./costs.ts";
 import { StageFaults } from "./faults.ts";
 import { StageNetwork } from "./network.ts";
 import { OneShotClients } from "./one-shot-clients.ts";
@@ -338,6 +338,8 @@ export class StageDirector implements Director {
         return yield* rejoin(scene, nodes);
       case "small":
         return yield* staySmall(scene);
+      case "rush":
+        return yield* rush(scene, sessions, (text) => this.#story.note(text));
       default:
         verb satisfies never;
     }

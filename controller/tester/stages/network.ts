@@ -18,6 +18,8 @@ export class StageNetwork {
   isDoubling = false;
   /** How late noise makes a message at most; `null` without noise. */
   noiseUs: number | null = null;
+  /** How much longer than usual every message takes. */
+  delayUs = 0;
   /** Selects messages that are lost. Set only while an audit steers an election. */
   loses: ((flight: Flight) => boolean) | null = null;
   readonly #world: NodeWorld;
@@ -162,7 +164,9 @@ export class StageNetwork {
   }
 
   #travel(flight: Flight): void {
-    for (const each of this.#reordering?.pass(flight) ?? [flight]) this.#world.travel(each);
+    const world = this.#world;
+    if (this.delayUs > 0) world.soon(this.delayUs, () => world.travel(flight));
+    else for (const each of this.#reordering?.pass(flight) ?? [flight]) world.travel(each);
   }
 
   #deliverCopies(flights: readonly Flight[]): void {

@@ -36,11 +36,12 @@ type SessionParts = { readonly traffic: Traffic; readonly load: Load; note(text:
 
 /** The next number has one more digit. Long numbers also make a table of all requests outgrow the limit for saved state. */
 const firstId = 999_999;
-const abandonedKey = 3;
+const unreadKey = 3;
 const firstCounterKey = 4;
 const patienceUsMin = 1_000_000;
 /** Keeps the nodes' messages well below the limit for a flood. */
 const requestEveryUs = 1_000;
+const overlappingMax = 8;
 
 /** All such clients of one run. However often a request is sent, it is one call. */
 export class Sessions {
@@ -74,7 +75,7 @@ export class Sessions {
   /** Repeats all open requests until they are answered. @throws {Stall} */
   *retry(): Waiting {
     for (const request of this.#open) request.missesAnswers = false;
-    yield* this.#insist();
+    yield* this.insist();
   }
 
   /** Delivers copies of answered requests, the oldest first. */
@@ -88,7 +89,7 @@ export class Sessions {
   /** Sends writes, and gives each up at once. */
   *abandon(node: string, writes: number): Waiting {
     for (let sent = 0; sent < writes; sent += 1) {
-      const request = this.#begin({ type: "write", key: abandonedKey, value: this.#nextValue(abandonedKey) }, false);
+      const request = this.#begin({ type: "write", key: unreadKey, value: this.#nextValue(unreadKey) }, false);
       this.#send(request, node);
       yield* pause(this.#scene.world, requestEveryUs);
       // In a history, a name cannot be used again after an unknown outcome.
@@ -97,26 +98,32 @@ export class Sessions {
     }
   }
 
+  /** Sends a write without waiting for its answer, unless many are open already. `insist` waits for all. */
+  overlap(node: string): void {
+    if (this.#waiting().length >= overlappingMax) return;
+    this.#send(this.#begin({ type: "write", key: unreadKey, value: this.#nextValue(unreadKey) }, false), node);
+  }
+
   /**
    * Raises counters by swaps, so that all later ones fail on a node that has skipped one. Returns false if a fault
    * prevents it. @throws {Stall}
    */
   *count(counters: number): Waiting<boolean> {
-    if (!(yield* this.#insist())) return false;
+    if (!(yield* this.insist())) return false;
     for (let key = firstCounterKey; key < firstCounterKey + counters; key += 1) {
       const to = this.#nextValue(key);
       this.#begin(to === 0 ? { type: "write", key, value: to } : { type: "cas", key, from: to - 1, to }, false);
     }
     yield* pause(this.#scene.world, counters * requestEveryUs);
-    return yield* this.#insist();
+    return yield* this.insist();
   }
 
   /** Asks the majority's leader until no client waits for an answer. Returns false if a fault prevents that. */
-  *#insist(): Waiting<boolean> {
+  *insist(): Waiting<boolean> {
     const scene = this.#scene;
     const { world, network, view } = scene;
     const sinceUs = world.nowUs;
-    const waiting = () => [...this.#open].filter(({ missesAnswers }) => !missesAnswers);
+    const waiting = () => this.#waiting();
     for (let [first] = waiting(); first !== undefined; [first] = waiting()) {
       if (world.nowUs - sinceUs >= limitUsOf(scene)) {
         if (network.isDisturbed) return false;
@@ -135,6 +142,10 @@ export class Sessions {
       );
     }
     return true;
+  }
+
+  #waiting(): readonly Request[] {
+    return [...this.#open].filter(({ missesAnswers }) => !missesAnswers);
   }
 
   #begin(body: Body, isNoted: boolean): Request {

@@ -86,7 +86,7 @@ mistakes:
     when: 'deadlock[:?] |holds a lock during a call|DATA RACE|data race'
     hint: Take the lock once, where a handler or a goroutine begins, and let helpers assume that it is held. Release it before a call, a sleep or a channel, and check role and term again afterwards.
   votes-twice:
-    when: '"one vote in a term"'
+    when: '"one vote in a term"(?!.* before its restart)'
     hint: Two candidates asked in the same term. Does the node remember its first vote, also one for itself? Is the vote forgotten anywhere but where the term rises?
   restarts-its-timer:
     when: '"a leader is elected".* kept arriving'
@@ -168,7 +168,7 @@ mistakes:
     when: '"the term survives a crash"'
     hint: A node that forgets its term can vote in it again, and obeys deposed leaders. Save the term whenever it rises, also without a vote, and load it at the start.
   forgets-its-vote:
-    when: '"the vote survives a crash"'
+    when: '"the vote survives a crash"|voted for \w+ before its restart'
     hint: The term was saved, but the vote came after that. Save again when the node votes, also for itself, and report the loaded vote at the start.
   forgets-its-log:
     when: '"the log survives a crash"'

@@ -66,6 +66,9 @@ checks:
       - "First let only three functions read the log: for the last index, the term at an index, and the entries after an index. Then subtract the snapshot's index in these."
       - "Taking, installing and loading a snapshot must end in the same state: the snapshot, the rest of the log, the commit index, the store and the sessions all fit together, and are saved and reported."
     mistakes:
+      only-when-idle:
+        when: while clients keep sending
+        hint: Does the node put off its snapshot until it has nothing else to do? A busy node never gets there. Entries that are not committed yet can stay in the log after a snapshot.
       no-snapshot:
         when: may stay in the log
         hint: Each node takes its own snapshots, also as a follower. Do so after it has applied entries, and report `raft_snapshot`.

@@ -48,6 +48,7 @@ test("given a leader that refuses its clients when it steps down, then a short s
 
 test.each([
   ["one-step-in-a-gap", "agree,crash:BC,tail:A,crash:A,start:AC,rejoin:C", "a follower catches up in few round trips"],
+  ["compacts-only-when-idle", "rush", "the saved state stays small"],
   ["only-the-leader-compacts", "fill,small", "the saved state stays small"],
   [
     "loads-no-sessions",

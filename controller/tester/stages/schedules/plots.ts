@@ -96,8 +96,6 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     // The same, with a restart in between.
     [3, "cut:A,write:A,elect:B,cut:AB,wait,crash:A,start:A,wait,write:B", 1],
     [5, "load,crash:AB,elect:C,load,start:AB,crash:CD,elect:A,load"],
-    // The request of a rival reaches voters that have restarted.
-    [5, "cut:A,rivals,elect:B,crash:CDE,start:CDE,repeat:CDE", 4],
   ],
   "figure-8": [
     [3, "cut:A,write:A,elect:B,cut:AC,write:B,elect:A,wait,cut:BC,elect:B,agree", 3],
@@ -187,6 +185,7 @@ const plots: Readonly<Record<AimedStage, readonly Plot[]>> = {
     [3, `lose,write:A,retry,snap,${restartAll},lose,write:A,retry,swaps:A,${restartAll},read:A`, 1],
     // A snapshot replaces the first entry of a request, and its node leads again.
     [3, `elect:C,cut:C,lose,write:C,elect:A,fill,heal,agree,${promoteC},retry,read:C`, 1],
+    [3, "rush,crash:C,rush", 1],
     [3, "lose,write:A,write:A,grow,small,retry,read:A", 1],
     // Programs choose the sizes of their batches and snapshots, so logs diverge at several distances from a snapshot.
     ...[1, 2, 3, 4].flatMap((bursts) =>
@@ -224,7 +223,7 @@ const phrases: Readonly<Record<AimedStage, readonly string[]>> = {
     "crash:>,start:ABCDE",
     "heal,wait,repeat:>",
     "noise,snap",
-    "heal,small",
+    "heal,small,rush",
   ],
 };
 
@@ -253,9 +252,10 @@ export function casesOfStage(
     // Another first seed asks for other schedules.
     return isBrief || firstSeed !== 1 ? all : [...all, aimed];
   }
-  const rounds = isBrief ? 1 : Math.max(...plots[stage].map(([, , seeds = usualSeeds]) => seeds));
+  const own = stage === "restart" ? [...plots.restart, ...plots.replicate.flatMap(withRestarts)] : plots[stage];
+  const rounds = isBrief ? 1 : Math.max(...own.map(([, , seeds = usualSeeds]) => seeds));
   const aimed = Array.from({ length: rounds }, (_, round) =>
-    plots[stage].flatMap(([needed, schedule, seeds = usualSeeds]) =>
+    own.flatMap(([needed, schedule, seeds = usualSeeds]) =>
       round < seeds ? [{ stage, seed: firstSeed + round, nodeCount: nodeCount ?? needed, schedule }] : [],
     ),
   ).flat();
@@ -266,6 +266,13 @@ export function casesOfStage(
   // Some mistakes show only in short logs, or in the first messages of a run.
   const plain = earlier.flatMap((each) => (each.stage === "hostile" ? { ...each, stage } : []));
   return [...aimed, ...draw(disorderRuns.snapshot, disorderCase), ...earlier.map(withSnapshots), ...plain];
+}
+
+/** A plot in which old messages arrive, with a restart of their receivers just before. Other plots have no such variant. */
+function withRestarts([nodeCount, schedule, seeds = usualSeeds]: Plot): readonly Plot[] {
+  const restarted = schedule.replaceAll(/repeat:(\w+)/g, "crash:$1,start:$1,$&");
+  // After a race, the restart must also come in the contested term.
+  return restarted === schedule ? [] : [[nodeCount, restarted, seeds > usualSeeds ? 3 * seeds : 1]];
 }
 
 /** A case of an earlier stage, with snapshots at its start and wherever a majority commits. */
