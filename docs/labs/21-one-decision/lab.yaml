@@ -38,6 +38,11 @@ checks:
         `accept`: ignore a ballot below `promised`. Otherwise set `promised` to it, keep the ballot and value as accepted, and send back `accepted`.
 
         `accepted`: at a majority, decide the value that you sent in `accept`.
+    mistakes:
+      late-collision:
+        when: 'cut off for up to \d\d+ timeouts[^]*has decided'
+        hint: |
+          Compare the ballots of the two proposers. A node can try any number of times: can it then reach a ballot of another node?
   - check: paxos-repeats
     name: repeats
     promise: only one value is decided, even if messages arrive several times
@@ -52,6 +57,12 @@ checks:
       - Compare what the node had sent before its restart with what it had saved. On what do the others still rely?
       - A node must remember the highest ballot that it has seen, and the value that it has accepted with its ballot. `node.save` replaces all that was saved before.
       - A proposer must never use a ballot twice, because old answers can still arrive. Save its round when it sends `prepare`. Its message to itself may be lost. So save one object with the round, the highest ballot seen, and the accepted ballot and value, whenever one changes. Read it from `node.saved` at the start.
+    mistakes:
+      late-round:
+        when: 'cut off for up to \d+ timeouts[^]*both before and after its restart'
+        hint: |
+          After many attempts, the node has used a round that its saved state does not cover. With which round does it go on after a
+          restart, and is that always a new one?
   - check: paxos-progress
     name: progress
     promise: once the network is calm, each node with a proposal decides
@@ -59,6 +70,12 @@ checks:
       - What does the node wait for? Will any running node still send that?
       - Start a timer with each attempt. If it ends before this node has decided, try again with a higher ballot, however often that takes.
       - Two proposers that try again at once can interrupt each other forever. Wait for a random time, as in `node.after(100 + 100 * node.random(), tryAgain)`, and need no more than a majority.
+    mistakes:
+      lease:
+        when: keep trying in vain
+        code: \b[lL]ease|nowMs|Date\.now
+        hint: |
+          Does a node hold off other proposers for a time? If each proposer keeps renewing that at a minority, none ever gets a majority.
 
 mistakes:
   empty-text:

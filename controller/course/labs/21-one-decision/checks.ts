@@ -10,6 +10,7 @@ import { runnerOf, withRandomRuns } from "../../search/random-runs.ts";
 import type { Fault, RandomSetup, Scenario } from "../../search/scenario.ts";
 import { Adversary, type Faults, plots, type Requests, requestsIn } from "./decision-adversary.ts";
 import { playContest } from "./decision-contest.ts";
+import { fewAttempts, findCollision, findRepetition, type Probe, type Reuse } from "./decision-reuse.ts";
 import { decisionRules, decisionRunRules, hostileOffers, oddValues, proposal } from "./decision-rules.ts";
 
 /** After its steps, the network is calm, and the nodes must decide. */
@@ -21,6 +22,12 @@ const plainLaps = 8;
 /** Three nodes reach a rare state most often, and at the lowest cost. */
 const contestSizes = [3, 3, 3, 5, 3, 3, 4, 5];
 const contestsPerLap = 15;
+/** For how long a proposer is cut off at most. */
+const timeoutsMax = 1_100;
+
+const collisionPlot = ["a prepares axb", "c prepares bcy", "a offers axb", "c offers bcy"];
+/** Each several times, since it depends on the order of two promises with the same ballot. */
+const restartPlots = plots.filter((plot) => plot.includes("a restarts")).flatMap((plot) => [plot, plot, plot, plot]);
 
 /** Creates the check that no two decisions differ. A lone proposer must decide, since silence would pass otherwise. */
 export function agreementCheck(faults: Faults): Check {
@@ -34,7 +41,7 @@ export function agreementCheck(faults: Faults): Check {
 /** Rivals that begin together, and a proposer that is cut off for long. */
 const stalls = [3, 5, 2].flatMap((size): SimpleCase[] => [
   { size, steps: boardsOf(size).map((node) => proposal(node)) },
-  ...[1, 12, 1_100].map((times): SimpleCase => {
+  ...[1, 12, timeoutsMax].map((times): SimpleCase => {
     return { size, steps: [proposal("n1"), { kind: "timeouts", node: "n1", times }, { kind: "mute", node: "n1" }] };
   }),
 ]);
@@ -63,16 +70,36 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
     return tryRun(learner, hostileStart(size, endsCalm), play, `found in the ${ordinal(fixed.length + seed + 1)} run`);
   }
 
-  /** Two nodes that can have the same ballot do so, and then compete. */
-  function tryCollision(learner: Learner, requests: Requests): Failure | null {
-    const [start, random] = [hostileStart(11, false), createRandom(1)];
-    const askers = new Adversary(begin(learner, start), random, faults, requests).findCollision();
-    function play(run: FreeRun): void {
-      const adversary = new Adversary(run, random, faults, requests, askers);
-      for (const node of askers.filter((each, at) => each === askers[at + 1])) adversary.move(node, "asks", []);
-      for (const move of ["a prepares axb", "c prepares bcy", "a offers axb", "c offers bcy"]) adversary.play(move);
+  /** If a ballot can be used twice, it is, and then the proposers compete. */
+  function tryReuse(learner: Learner, requests: Requests): Failure | null {
+    function probeOf(size: number): Probe {
+      const run = begin(learner, hostileStart(size, false));
+      return { run, adversary: new Adversary(run, createRandom(1), faults, requests) };
     }
-    return tryRun(learner, start, play, "in a run in which two nodes send the same request");
+    function compete(size: number, reuse: Reuse | null, moves: readonly (readonly string[])[]): Failure | null {
+      if (reuse === null) return null;
+      let failure: Failure | null = null;
+      for (const [seed, plot] of moves.entries()) {
+        const play = (run: FreeRun) => {
+          run.takeAll(reuse.opening);
+          const adversary = new Adversary(run, createRandom(seed), faults, requests, reuse.rivals);
+          adversary.values.length = 0;
+          for (const move of plot) adversary.play(move);
+        };
+        failure ??= tryRun(learner, hostileStart(size, false), play, "in a long case that uses a ballot twice");
+      }
+      return failure;
+    }
+    if (faults.restarts)
+      return compete(
+        3,
+        findRepetition(() => probeOf(3), timeoutsMax),
+        restartPlots,
+      );
+    return (
+      compete(11, findCollision(probeOf(11), fewAttempts), [collisionPlot]) ??
+      compete(3, findCollision(probeOf(3), timeoutsMax), [collisionPlot])
+    );
   }
 
   const hostile: Check = {
@@ -83,7 +110,7 @@ function checkOf(fixed: readonly SimpleCase[], laps: number, faults: Faults, end
       if (failure !== null) return outcomeOf(failure);
       const requests = requestsOf(learner);
       for (let seed = 0; seed < seeds; seed += 1) failure ??= tryHostile(learner, seed, requests);
-      if (!faults.repeats) failure ??= tryCollision(learner, requests);
+      if (!endsCalm && faults.repeats === faults.restarts) failure ??= tryReuse(learner, requests);
       return outcomeOf(failure, `holds in ${count(fixed.length + seeds, "hostile run")}`);
     },
     repeat,

@@ -5,7 +5,7 @@
  * is one that the lab allows, and only decisions are judged.
  */
 
-import type { Message } from "../../../../device/node/index.ts";
+import type { Body, Message } from "../../../../device/node/index.ts";
 import { type Random, shuffled } from "../../../../device/random.ts";
 import type { Flight } from "../../../../sim/nodes/nodes.ts";
 import type { FreeRun, Step } from "../../search/free-run.ts";
@@ -70,8 +70,6 @@ export const plots = [
 
 /** A proposer may need several ballots to pass another one's. */
 const triesMax = 4;
-/** Enough for a round with two digits. */
-const collisionTriesMax = 12;
 const timeoutsPerTryMax = 20;
 const calmStepsMax = 5_000;
 
@@ -166,23 +164,10 @@ export class Adversary {
     this.#deliver(shuffled(letters, this.#random).slice(0, this.#random.pick([1, this.#run.ids.length])));
   }
 
-  /**
-   * Lets the nodes ask in turn, until two send the same request. Returns each of these two, once for each of its requests.
-   * Ballots such as `10 * round + index` collide for a single pair of nodes, which chance would miss.
-   */
-  findCollision(): readonly string[] {
-    const askers = new Map<string, readonly string[]>();
-    for (let tries = 1; tries <= collisionTriesMax; tries += 1) {
-      for (const node of this.#run.ids) {
-        if (this.#wake(node) === undefined) return [];
-        const { body = {} } = this.#letters.findLast((letter) => this.#isRequest(letter))?.flight.message ?? {};
-        const request = JSON.stringify(Object.values(body).filter((value) => value !== node));
-        const [other = [], own] = [askers.get(request), Array.from({ length: tries }, () => node)];
-        if (other.some((each) => each !== node)) return [...other, ...own];
-        askers.set(request, own);
-      }
-    }
-    return [];
+  /** Makes a node send a request, and returns it. */
+  ask(node: string): Body | undefined {
+    if (this.#wake(node) === undefined) return undefined;
+    return this.#letters.findLast((letter) => this.#isRequest(letter))?.flight.message.body;
   }
 
   /** Whether a node has decided since its last start. */

@@ -43,8 +43,8 @@ class Decisions {
   readonly #deciders = new Map<string, Decider>();
   readonly #proposed = new Set<unknown>();
   readonly #byNode = new Map<string, { readonly value: unknown; readonly isWrong: boolean }>();
-  /** By node: the first message of each of its attempts. */
-  readonly #attempts = new Map<string, readonly string[]>();
+  /** By node: the first message that it has sent for each proposal and each timer. */
+  readonly #attempts = new Map<string, Set<string>>();
   #reuse = "";
   #starts = 0;
 
@@ -59,7 +59,9 @@ class Decisions {
   start(start: HostStart): Host {
     const { id, saved } = start;
     const host = this.#startHost({ ...start, seed: this.#starts++ });
-    const [earlier, isRestart] = [this.#attempts.get(id) ?? [], this.#deciders.has(id)];
+    const [earlier, isRestart] = [new Set(this.#attempts.get(id)), this.#deciders.has(id)];
+    const attempts = new Set(earlier);
+    this.#attempts.set(id, attempts);
     const decider: Decider = { wanted: null, hasDecided: false };
     this.#deciders.set(id, decider);
     let startMs: number | undefined;
@@ -77,7 +79,9 @@ class Decisions {
       host.turn({ atMs: nowMs, clockMs: nowMs, message }, (outcome) => {
         if ("error" in outcome) return done(outcome);
         const { messages, wakeMs } = outcome;
-        if (isProposal && messages[0]) this.#noteAttempt(id, messages[0].body, earlier);
+        const first = isProposal || message === null ? messages[0]?.body : undefined;
+        if (first) attempts.add(keyOf(first));
+        if (first && isProposal && earlier.has(keyOf(first))) this.#noteReuse(id, first);
         done({ ...outcome, wakeMs: wakeMs === null ? null : wakeMs - nowMs + atMs });
       });
     };
@@ -96,10 +100,7 @@ class Decisions {
     return { text: this.isWaiting(id) ? `wants ${excerptOf(this.#deciders.get(id)?.wanted)}` : "undecided" };
   }
 
-  /** @param earlier the node's attempts before its last start */
-  #noteAttempt(id: string, first: Body, earlier: readonly string[]): void {
-    this.#attempts.set(id, [...(this.#attempts.get(id) ?? []), keyOf(first)]);
-    if (!earlier.includes(keyOf(first))) return;
+  #noteReuse(id: string, first: Body): void {
     this.#reuse = `, and ${id} has sent ${labelOf(first)} both before and after its restart`;
     this.#narrate?.({ text: `${id} sends ${labelOf(first)} again, as before its restart.`, place: null });
   }
