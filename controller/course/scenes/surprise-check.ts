@@ -18,11 +18,12 @@ import { listed, ordinal } from "../../base/words.ts";
 import { type Check, type Failure, type Problem, plainStory, type Sentence, stated } from "../check.ts";
 import { surpriseDrawing } from "../narration/surprise-drawing.ts";
 import { type Narrator, searchText, stepOf, surpriseRows } from "../narration/surprise-story.ts";
+import type { Offer, PlayedRun } from "../play/rules.ts";
 import { type ByHand, smallRules } from "../play/small-rules.ts";
 import type { Learner } from "../script/learner.ts";
 import { lineOfMessage } from "../script/learners-program.ts";
 import { withRandomRuns } from "../search/random-runs.ts";
-import type { RunRules, Scenario } from "../search/scenario.ts";
+import type { RunRules, Scenario, Setup } from "../search/scenario.ts";
 import type { Aim } from "../search/scheduler.ts";
 import type { Looks } from "../trace/world-recording.ts";
 import { type LongCase, withLongCases } from "./long-case.ts";
@@ -30,13 +31,17 @@ import { panelOfView, worldRecordingOf } from "./tracing.ts";
 
 /** A promise, and the cases that test it. */
 export type SurpriseSetting = {
-  readonly program: (learner: Learner, isShown: boolean) => Program;
+  /** `given` is that of a random run's setup. */
+  readonly program: (learner: Learner, isShown: boolean, given?: Setup["given"]) => Program;
   /** All are searched, in this order. */
   readonly cases: readonly [SearchedCase, ...SearchedCase[]];
   /** Tried after `cases`, and before the random runs. */
   readonly longCases: readonly LongCase[];
   /** The random runs. They have the view of the first case, and by default the requests for playing by hand. */
-  readonly random: Omit<Scenario, "rulesOf"> & Partial<Pick<RunRules, "requestsAt" | "judge">>;
+  readonly random: Omit<Scenario, "rulesOf"> &
+    Pick<RunRules, "judge"> & {
+      readonly requestsAt?: (node: string, run: PlayedRun, given: Setup["given"]) => readonly Offer[];
+    };
   readonly aim?: Aim | undefined;
   readonly judge: Judge<Problem>;
   readonly byHand: ByHand;
@@ -166,15 +171,18 @@ export function surpriseCheck(setting: SurpriseSetting): Check {
     playing: {
       usual: { ids: first.ids },
       looks,
-      rulesOf: (learner) => ({ ...looks, ...smallRules(programOf(learner, false), first, setting.byHand) }),
+      rulesOf: (learner, { given }) => ({
+        ...looks,
+        ...smallRules(programOf(learner, false, given), first, setting.byHand),
+      }),
     },
   };
 
-  const rulesOf: Scenario["rulesOf"] = (learner, _setup, narrate) => ({
+  const rulesOf: Scenario["rulesOf"] = (learner, { given }, narrate) => ({
     ...looks,
-    start: hostOf(programOf(learner, narrate !== undefined)),
+    start: hostOf(programOf(learner, narrate !== undefined, given)),
     view: first.view,
-    requestsAt: random.requestsAt ?? setting.byHand.requestsAt,
+    requestsAt: (node, run) => random.requestsAt?.(node, run, given) ?? setting.byHand.requestsAt(node, run),
     judge: random.judge,
     judgeEnd: setting.judge,
     narrator,

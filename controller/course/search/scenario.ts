@@ -59,7 +59,16 @@ export type Narrate = (sentence: Sentence) => void;
 export type Setup = Pick<Play, "ids" | "given">;
 
 /** The same, with the limits of a random run. */
-export type RandomSetup = Setup & { readonly stepsMax: number; readonly requestsMax: number };
+export type RandomSetup = Setup & { readonly stepsMax: number; readonly requestsMax: number; readonly style?: Style };
+
+/**
+ * How requests meet. By default they come at any step, so most runs have many open ones, and few that follow each other.
+ *
+ * - `stalls`: a request waits until all messages have arrived, except those to one node, which changes after a few requests. So
+ *   the other nodes finish one request after the other, while the answers to that node grow old.
+ * - `rivals`: most other nodes get the same request at the same moment. That makes ties, and ties among those.
+ */
+export type Style = "stalls" | "rivals";
 
 /** The rules of one run. As in a run by hand, `judge` finds what no time can repair. It is called after each turn. */
 export type RunRules = Rules & {

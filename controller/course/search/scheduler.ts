@@ -52,6 +52,9 @@ const stepsPerChange = [4, 16, 64, 256];
 /** The factors by which a run prefers what the latest step has caused. That makes long chains, and faults at bad moments. */
 const hastes = [1, 1, 8, 64];
 
+/** In the style `stalls`, a stall ends with one in so many requests to its node. */
+const requestsPerStall = 2;
+
 const waitsMs = [60_000, 48 * 3_600_000];
 /** A run ends early if so many draws in a row find no step. */
 const missesMax = 12;
@@ -83,6 +86,8 @@ class Scheduler {
   readonly #turns = new Map<string, number>();
   /** The node that has had the latest turn. */
   #latest = "";
+  /** The node that receives no message at present. `null` except in the style `stalls`. */
+  #stalled: string | null;
 
   constructor(run: FreeRun, setup: RandomSetup, random: Random) {
     const { between, pick } = random;
@@ -90,9 +95,12 @@ class Scheduler {
     this.#random = random;
     this.#setup = setup;
     this.#requestsMax = between(1, setup.requestsMax + 1);
-    this.#haste = pick(hastes);
-    this.#spreads = { place: pick(weightsOfTraits), type: pick(weightsOfTraits) };
-    this.#messageSpreads = pick(weightsOfMessages);
+    // Beside a stall, nothing is preferred or held back. The first item of each list is the even one.
+    const draw = <Item>(items: readonly Item[]) => pick(setup.style === "stalls" ? items.slice(0, 1) : items);
+    this.#haste = draw(hastes);
+    this.#spreads = { place: draw(weightsOfTraits), type: draw(weightsOfTraits) };
+    this.#messageSpreads = draw(weightsOfMessages);
+    this.#stalled = setup.style === "stalls" ? pick(run.ids) : null;
     for (const kind of kinds) this.#kindWeights.set(kind, pick(weightsOfKinds[kind]));
     this.#weighNewMessages();
   }
@@ -126,7 +134,8 @@ class Scheduler {
 
   /** Returns whether it has taken a step. */
   #takeAny(): boolean {
-    const kind = this.#draw(kinds, (each) => this.#kindWeights.get(each) ?? 0) ?? "deliver";
+    const drawn = this.#draw(kinds, (each) => this.#kindWeights.get(each) ?? 0) ?? "deliver";
+    const kind = drawn === "request" && this.#stalled !== null ? "deliver" : drawn;
     if (this.#takeOf(kind) || (kind !== "deliver" && this.#takeOf("deliver"))) return true;
     // All messages are held back. A fault must not take the place of each delivery.
     return this.#takeOf(this.#random.pick(["request", "request", "request", "timer"]));
@@ -135,7 +144,19 @@ class Scheduler {
   #takeOf(kind: Kind): boolean {
     const step = this.#stepOf(kind);
     if (step !== undefined) this.#take(step);
+    if (step?.kind === "request") this.#follow(step);
     return step !== undefined;
+  }
+
+  /** What the run's style adds to a request. */
+  #follow(request: Step & { readonly kind: "request" }): void {
+    const [run, { chance, pick }] = [this.#run, this.#random];
+    if (request.node === this.#stalled && chance(1, requestsPerStall))
+      this.#stalled = pick(run.ids.filter((id) => id !== request.node));
+    for (const node of this.#setup.style === "rivals" ? run.ids : []) {
+      const isPossible = node !== request.node && run.calls.length < this.#requestsMax;
+      if (isPossible && request.offer < run.offersAt(node) && chance(7, 8)) this.#take({ ...request, node });
+    }
   }
 
   #take(step: Step): void {
@@ -197,6 +218,7 @@ class Scheduler {
     const { by, message } = flight;
     // Losses favour no message, since those that are held back are the ones worth losing.
     if (kind === "lose") return 1;
+    if (message.dest === this.#stalled) return 0;
     let weight = this.#messageWeights.get(flight);
     if (weight === undefined) {
       weight =

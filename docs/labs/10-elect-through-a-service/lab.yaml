@@ -43,6 +43,12 @@ checks:
         code: '^(?![^]*ephemeral: true)'
         hint: |
           The leader is dead, but its entry is still there, and the others wait for its end. What kind of entry ends with its candidate?
+      sorts-as-texts:
+        when: although|In the end none
+        code: '(Number|parseInt)\([^]*\.(sort|toSorted)\(\)'
+        hint: |
+          Look at the numbers of the entries in this run. Without a function to compare them, `sort()` orders numbers as texts: 10 comes
+          before 9. In which order does `list` give you the names?
       leads-when-woken:
         when: 'dies, and[^]* leads\.[^]*although'
         hint: |

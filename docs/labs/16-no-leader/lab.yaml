@@ -34,6 +34,11 @@ checks:
         hint: |
           The client gets the answer that its write has finished, but the others do not have the copy yet. When does `store` call the function
           that you give it?
+      joins-a-question:
+        when: 'asks (n\d) to read\.(?:(?!\1 answers a read)[^])*asks \1 to write[^]*had finished'
+        hint: |
+          A read was under way at a node when a write came. Did the write take its number from the read's `newest`? That answer can be
+          older than a write that has finished in the meantime.
       old-number:
         when: 'has written "A"[^]*has written "B"[^]*had finished'
         hint: |

@@ -79,6 +79,11 @@ checks:
         hint: |
           A number has only about 16 digits, so a gap cannot shrink for ever. The last letter has no right neighbour: does the gap after
           it have to shrink at all?
+      nested-ties:
+        when: 'at once[^]*at once[^]*shows "\w{5,}"'
+        hint: |
+          Two people typed at the same place, and then again between those two letters. That can go on any number of times. Does your
+          code always find a place between two letters that have tied?
       halves-the-gap:
         code: / 2
         when: should have|but n\d shows

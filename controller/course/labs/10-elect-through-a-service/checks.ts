@@ -13,7 +13,7 @@ import { surpriseCheck } from "../../scenes/surprise-check.ts";
 import { functionOf, type Learner, LearnerMistake } from "../../script/learner.ts";
 import { learnersProgram } from "../../script/learners-program.ts";
 import { printed } from "../../script/printed.ts";
-import type { RandomSetup } from "../../search/scenario.ts";
+import type { RandomSetup, Setup } from "../../search/scenario.ts";
 import { excerptOf, lined } from "../../trace/recording.ts";
 import type { Looks } from "../../trace/world-recording.ts";
 import type { Entries } from "../../types.ts";
@@ -38,7 +38,16 @@ export function electionCheck(judge: (run: SmallRun, isOver?: boolean) => Proble
     longCases: [lastSurvivor(judge, "from the back"), lastSurvivor(judge, "from the front")],
     random: {
       runs: { early: 30, late: 4_000 },
-      setups: [setupOf(3), setupOf(4), setupOf(5), setupOf(7)],
+      setups: [
+        setupOf(3),
+        setupOf(4, 8),
+        setupOf(5),
+        setupOf(7),
+        setupOf(3),
+        setupOf(4),
+        setupOf(5, 98),
+        setupOf(7, 7),
+      ],
       faults: [],
       isPrompt: isRoutine,
     },
@@ -67,9 +76,9 @@ function lastSurvivor(judge: Judge<Problem>, order: "from the back" | "from the 
   };
 }
 
-function programOf(learner: Learner, isShown: boolean): Program {
+function programOf(learner: Learner, isShown: boolean, firstNumber?: Setup["given"]): Program {
   const start: Program = (node) =>
-    node.id === serviceName ? startService(node) : startCandidate(learner, node, isShown);
+    node.id === serviceName ? startService(node, Number(firstNumber ?? 0)) : startCandidate(learner, node, isShown);
   return learnersProgram(learner, start, isShown);
 }
 
@@ -83,8 +92,9 @@ function caseOf(candidates: number, deaths: readonly string[]): SmallCase {
   };
 }
 
-function setupOf(candidates: number): RandomSetup {
-  return { ids: [...boardsOf(candidates), serviceName], stepsMax: 7 * candidates, requestsMax: candidates };
+/** @param given The first number of a sequential entry. A few candidates then reach a number with one more digit. */
+function setupOf(candidates: number, given = 0): RandomSetup {
+  return { ids: [...boardsOf(candidates), serviceName], given, stepsMax: 7 * candidates, requestsMax: candidates };
 }
 
 /** A late answer only delays the request that follows it. The other two messages are the lab's own. */

@@ -20,13 +20,13 @@ export type ServiceAnswer = {
 type Watch = { readonly name: string; readonly client: string; readonly call: number };
 
 /** Starts the service. A client's session ends with the message `end`. */
-export function startService(node: Node): Handlers {
+export function startService(node: Node, firstNumber: number): Handlers {
   /** By entry: the client with whose session it ends; `null` unless it is ephemeral. */
   const owners = new Map<string, string | null>();
   const ended = new Set<string>();
   let watches: readonly Watch[] = [];
-  /** The number of entries ever created, so that no sequential name is used twice. */
-  let created = 0;
+  /** Rises with each entry that is created, so that no sequential name is used twice. */
+  let nextNumber = firstNumber;
 
   /** Requests of a client whose session has ended have no effect. */
   function whileOpen(handle: (body: Body, client: string) => Omit<ServiceAnswer, "type" | "call"> | null) {
@@ -40,10 +40,10 @@ export function startService(node: Node): Handlers {
   const entries = () => ({ names: [...owners.keys()].sort() });
   return {
     create: whileOpen(({ name: prefix, ephemeral, sequential }, client) => {
-      const name = sequential === true ? prefix + String(created).padStart(10, "0") : prefix;
+      const name = sequential === true ? prefix + String(nextNumber).padStart(10, "0") : prefix;
       if (owners.has(name)) return { name: prefix, isNew: false };
       owners.set(name, ephemeral === true ? client : null);
-      created += 1;
+      nextNumber += 1;
       return { name, isNew: true };
     }),
     list: whileOpen(entries),

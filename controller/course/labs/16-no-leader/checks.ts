@@ -31,16 +31,17 @@ export function registerCheck(promise: RegisterPromise): Check {
     cases: cases[promise],
     longCases: promise === "atomic" ? [slowCopies, contestedRead, shortcuts] : [unusualTexts],
     random: {
-      runs: { early: 0, late: promise === "atomic" ? 1_000 : 300 },
+      runs: { early: 0, late: promise === "atomic" ? 1_200 : 300 },
       setups: [
         { ids: registerCase.ids, stepsMax: 250, requestsMax: 60, given: "prompt answers" },
         { ids: registerCase.ids, stepsMax: 150, requestsMax: 30 },
         { ids: registerCase.ids, stepsMax: 250, requestsMax: 60, given: "prompt answers" },
+        { ids: registerCase.ids, stepsMax: 400, requestsMax: 60, given: "one writer", style: "stalls" },
       ],
       faults: [],
       // Late answers matter only to requests that overlap at a node. Without them, a run gets further.
       isPrompt: ({ body }, { given }) => body.type === "answer" && given === "prompt answers",
-      requestsAt: overlappingRequestsAt,
+      requestsAt: (node, run, given) => overlappingRequests(run, given === "one writer" ? run.ids : [node]),
     },
     aim: promise === "atomic" ? readAroundLoneCopy : undefined,
     judge: (run) => judge(run, promise),
@@ -257,23 +258,29 @@ function requestsAt(node: string, run: PlayedRun): readonly Offer[] {
   ];
 }
 
-/** Reads overlap at a node, also with its write. A write has a new value, or one that may have been written before. */
-function overlappingRequestsAt(node: string, run: PlayedRun): readonly Offer[] {
+/**
+ * Reads overlap at a node, also with its write. A write has a new value, or one that may have been written before.
+ *
+ * @param writers The nodes whose open writes keep a new one from beginning. A lost write shows only if no other overlaps it.
+ */
+function overlappingRequests(run: PlayedRun, writers: readonly string[]): readonly Offer[] {
   const writes = [unusedText(run, "value"), "A", ""].map((value) => ({
     label: `write "${value}"`,
     body: { type: "write", value, msg_id: 1 },
   }));
   const reading = { label: "read", body: { type: "read", msg_id: 1 } };
-  return [reading, reading, reading, reading, ...writes.filter(({ body }) => !isTooEarly(node, body, run))];
+  const mayWrite = !writers.some((writer) => isTooEarly(writer, { type: "write" }, run));
+  return [reading, reading, reading, reading, ...(mayWrite ? writes : [])];
 }
 
-/** If a client has just got a value that only one node has, the next client reads from the two other nodes. */
+/** If a client has just got a value that two nodes lack, the next client reads from these two. */
 function readAroundLoneCopy(run: FreeRun): void {
   const { nowUs } = run.world;
   const call = run.calls.find(({ answeredUs }) => answeredUs !== null && answeredUs > nowUs - durationUs.step);
   const value = call && (call.body["value"] ?? readValue(call));
-  const pair = call === undefined ? [] : run.ids.filter((id) => copyIn(run.world.savedBy(id)).value !== value);
-  if (pair.length !== 2) return;
+  const lacking = call === undefined ? [] : run.ids.filter((id) => copyIn(run.world.savedBy(id)).value !== value);
+  const pair = lacking.slice(0, 2);
+  if (pair.length < 2) return;
   run.take({ kind: "request", node: pair[0] ?? "", offer: 0 });
   const isNear = ({ by, message, atUs }: Flight) => atUs > nowUs && pair.includes(by) && pair.includes(message.dest);
   for (let steps = 0; steps < messagesPerRead; steps += 1) run.take(run.nextStep(isNear));

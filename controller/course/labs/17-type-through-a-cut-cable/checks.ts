@@ -6,8 +6,9 @@ import { caseCheck, failureOf } from "../../scenes/cases.ts";
 import { type LongCase, neededOf, withLongCases, withUnusualTexts } from "../../scenes/long-case.ts";
 import type { Learner } from "../../script/learner.ts";
 import { withRandomRuns } from "../../search/random-runs.ts";
+import type { RandomSetup } from "../../search/scenario.ts";
 import { longCut, longLine, type Shorten } from "./long-merges.ts";
-import { mergeRules, usualMerge } from "./merge-rules.ts";
+import { crowded, mergeRules, usualMerge } from "./merge-rules.ts";
 import { actorsOf, runSteps, type Step, type TypeName, types } from "./merge-run.ts";
 import { searched, searchMerges } from "./merge-search.ts";
 
@@ -15,6 +16,9 @@ const stepsMax = 4;
 const nodesMax = 12;
 const few = { ids: actorsOf(3), given: 3, stepsMax: 80, requestsMax: 40 };
 const many = { ids: actorsOf(nodesMax), given: nodesMax, stepsMax: 140, requestsMax: 70 };
+const crowds = [2, 3, 2, 3, 2, 3, 2, 3].map(
+  (nodes): RandomSetup => ({ ids: actorsOf(nodes), given: crowded, stepsMax: 60, requestsMax: 32, style: "rivals" }),
+);
 
 type MergeCase = { readonly nodes: number; readonly steps: readonly Step[] };
 
@@ -42,7 +46,12 @@ export function mergeCheck(name: TypeName): Check {
   });
   const small: Check = {
     repeat: ofTwo.repeat,
-    playing: { usual: usualMerge(name), rulesOf: (learner, played) => mergeRules(learner, name, played) },
+    playing: {
+      usual: usualMerge(name),
+      // A user who takes a crowded run over may type anywhere.
+      rulesOf: (learner, { ids, given = null }) =>
+        mergeRules(learner, name, { ids, given: given === crowded ? ids.length : given }),
+    },
     search(learner) {
       let { failure, summary } = ofTwo.search(learner);
       for (const steps of type.examples ?? [])
@@ -70,9 +79,10 @@ export function mergeCheck(name: TypeName): Check {
   const shorten: Shorten = (learner, steps) => smallestFailure(learner, 3, steps, "in a long case");
   const own = { counter: [], list: [unusualItems], text: [longLine] }[name];
   return withRandomRuns(withLongCases(small, [longCut(name, shorten), similarNames, ...own]), {
-    runs: { early: 60, late: 140 },
-    setups: [many, few, few, few],
+    runs: { early: 60, late: name === "text" ? 540 : 140 },
+    setups: [many, few, few, few, ...(name === "text" ? crowds : [])],
     faults: ["repeat"],
+    isPrompt: (_message, { given }) => given === crowded,
     rulesOf: (learner, setup, narrate) => mergeRules(learner, name, setup, narrate),
   });
 }

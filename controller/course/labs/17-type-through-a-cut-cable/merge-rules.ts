@@ -13,17 +13,23 @@ import type { Play } from "../../trace/play.ts";
 import { lined } from "../../trace/recording.ts";
 import * as copies from "./merge-run.ts";
 
-/** The rules of one run. `given` is the number of all nodes, of which only `ids` act. */
+/** The `given` of a run in which each letter is typed beside the latest one that its node shows, and copies arrive at once. */
+export const crowded = "crowded";
+/** Well below the 20 letters in a row that the task allows there, since random numbers can run out by bad luck. */
+const crowdedLettersMax = 12;
+
+/** The rules of one run. Unless it is crowded, `given` is the number of all nodes, of which only `ids` act. */
 export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given }: Setup, narrate?: Narrate): Rules {
   const { journal } = learner;
   const pairs = new Map<string, copies.Pair>();
   const shownAt = (id: string) => pairs.get(id)?.value ?? "";
   const sendings: copies.Sent[] = [];
   let problem: string | null = null;
-  if (given !== ids.length) narrate?.({ text: `There are ${given} nodes. The others do nothing.`, place: null });
+  const [nodes, offersOf] = given === crowded ? [ids.length, crowdedOffers] : [Number(given), editOffers];
+  if (nodes !== ids.length) narrate?.({ text: `There are ${nodes} nodes. The others do nothing.`, place: null });
 
   const program: Program = (node) => {
-    const pair = copies.createPair(learner, name, node.id, Number(given));
+    const pair = copies.createPair(learner, name, node.id, nodes);
     pairs.set(node.id, pair);
     problem ??= copies.problemOfNew(name, pair);
 
@@ -57,6 +63,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
         node.send(to, { type: "copy", id: sendings.push(sent), state: sent.state });
       },
       copy({ id }, { src }) {
+        if (given === crowded) narrate?.({ text: `${node.id} receives the copy of ${src} at once.`, place: null });
         take([node.id, "merge", src], sendings[id - 1]);
         showState();
       },
@@ -68,7 +75,7 @@ export function mergeRules(learner: Learner, name: copies.TypeName, { ids, given
     panelOf: (_world, id) => lined(`shows ${copies.textOf(shownAt(id))}`),
     labelOf,
     inOwnWords: ({ id: _id, years: _years, ...body }) => body,
-    requestsAt: (node, run) => [...sendOffers(node, ids), ...editOffers(name, node, shownAt(node), run)],
+    requestsAt: (node, run) => [...sendOffers(node, ids), ...offersOf(name, node, shownAt(node), run)],
     judge: () => problem,
     allows: () => false,
     allowsRepeats: true,
@@ -92,6 +99,16 @@ function editOffers(name: copies.TypeName, node: string, shown: copies.Value, { 
   return actionsAt(shown, unused).map((action) => {
     const body = copies.editRequest(action);
     return { label: labelOf(body), text: `${describe([node, ...action])}.`, body };
+  });
+}
+
+function crowdedOffers(name: copies.TypeName, node: string, shown: copies.Value, run: PlayedRun): Offer[] {
+  const typed = run.calls.flatMap(({ body }) => body["action"]?.[2] ?? []);
+  if (typed.length >= crowdedLettersMax) return [];
+  const latest = String(shown).indexOf(typed.findLast((letter) => String(shown).includes(letter)) ?? "");
+  return editOffers(name, node, shown, run).filter(({ body }) => {
+    const [method, position] = body["action"];
+    return method === "insert" && (position === latest || position === latest + 1);
   });
 }
 
