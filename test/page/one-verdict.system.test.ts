@@ -133,8 +133,8 @@ async function grade(sources: Map<object, readonly string[]>) {
     const work = formatSavedWork({ name, labs: Object.fromEntries(saved), stories: [] });
     writeFileSync(join(folder, "class", `${name}.json`), work);
   }
-  const { stdout } = await startAdrift(["lab", "--grade", "class", "--json", "--yes"], { cwd: folder }).ended;
-  return JSON.parse(stdout).learners;
+  const { out } = await startAdrift(["lab", "--grade", "class", "--json", "--yes"], { cwd: folder }).ended;
+  return JSON.parse(out).learners;
 }
 
 function wordsOf(text: string): string {

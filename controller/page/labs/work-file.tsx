@@ -58,34 +58,39 @@ export function saveWork(labs: readonly TabLab[]): string {
   const download = `${["adrift", ...(name.match(/[\p{L}\p{M}\p{N}]+/gu) ?? ["work"])].join("-")}.json`;
   const href = URL.createObjectURL(new Blob([formatSavedWork(work)], { type: "application/json" }));
   Object.assign(document.createElement("a"), { href, download }).click();
-  const saved = labs.filter((lab) => lab.name in work.labs);
-  return [`Saved ${count(saved.length, "lab")} as ${download}.`, ...warningsAbout(saved)].join(" ");
+  return [`Saved ${count(Object.keys(work.labs).length, "lab")} as ${download}.`, ...warningsAbout(labs)].join(" ");
 }
 
 /** Names the labs for which a teacher who grades the file may give no points. */
-function warningsAbout(saved: readonly TabLab[]): readonly string[] {
+function warningsAbout(labs: readonly TabLab[]): readonly string[] {
   const warningOf = (lab: TabLab): string | null => {
     if (lacksVerdict(lab)) return "Not checked yet";
-    if (stateOf({ id: `lab ${lab.name}` }) !== "passed") return "Not passed";
-    return hasOtherFiles(lab) ? "Passed with files that only the folder my-labs has, so hand that in" : null;
+    if (hasPassed(lab)) return needsFolder(lab) ? "Hand in the folder my-labs for what this file cannot hold" : null;
+    return isSaved(lab) ? "Not passed" : null;
   };
-  return [...Map.groupBy(saved, warningOf)].flatMap(([warning, labs]) =>
-    warning === null ? [] : `${warning}: ${listed(labs.map(({ number }) => `lab ${number}`))}.`,
+  return [...Map.groupBy(labs, warningOf)].flatMap(([warning, warned]) =>
+    warning === null ? [] : `${warning}: ${listed(warned.map(({ number }) => `lab ${number}`))}.`,
   );
 }
 
-function hasOtherFiles({ name }: TabLab): boolean {
-  return readKept(`lab ${name}`).progress?.otherFiles !== undefined;
+function hasPassed({ name }: TabLab): boolean {
+  return stateOf({ id: `lab ${name}` }) === "passed";
+}
+
+/** The file holds neither a program's other files, nor the recorded runs by which a terminal's labs are graded. */
+function needsFolder({ name, needsTerminal }: TabLab): boolean {
+  return needsTerminal || readKept(`lab ${name}`).progress?.otherFiles !== undefined;
+}
+
+function isSaved(lab: TabLab): boolean {
+  const isBegun = !isStartOf(lab, sourceOf(lab)) || readKept(`lab ${lab.name}`).prediction !== undefined;
+  return !lab.needsTerminal && (isBegun || hasPassed(lab));
 }
 
 function workOf(name: string, labs: readonly TabLab[]): SavedWork {
-  const saved = labs.flatMap((lab) => {
-    const id = `lab ${lab.name}`;
-    const [source, { prediction = null }] = [sourceOf(lab), readKept(id)];
-    // The file cannot hold the recorded runs by which a terminal's labs are graded.
-    const isBegun = !lab.needsTerminal && (!isStartOf(lab, source) || prediction !== null);
-    const isPassed = stateOf({ id }) === "passed" && !hasOtherFiles(lab);
-    return isBegun ? [[lab.name, { source, prediction, isPassed }] as const] : [];
+  const saved = labs.filter(isSaved).map((lab) => {
+    const { prediction = null } = readKept(`lab ${lab.name}`);
+    return [lab.name, { source: sourceOf(lab), prediction, isPassed: hasPassed(lab) && !needsFolder(lab) }] as const;
   });
   return {
     name,

@@ -1,5 +1,6 @@
 /** One line on where the learner's work is kept, or a warning that offers it as a file. */
 
+import { useState } from "preact/hooks";
 import { listed } from "../../base/words.ts";
 import { keep, readKept } from "../tab/progress.ts";
 import { folderPath, folderProblem } from "./store/folder-sync.ts";
@@ -8,6 +9,7 @@ import type { TabLab } from "./tab-lab.ts";
 import { saveWork } from "./work-file.tsx";
 
 export function WorkPlace({ labs }: { readonly labs: readonly TabLab[] }) {
+  const [note, setNote] = useState("");
   const warning = warningOf(folderPath.value, folderProblem.value, isStorageRefused());
   const inConflict = labs.filter(({ name }) => readKept(`lab ${name}`).hasConflict);
   const dismiss = (): void => {
@@ -31,9 +33,10 @@ export function WorkPlace({ labs }: { readonly labs: readonly TabLab[] }) {
       ) : (
         <p role="alert">
           {warning}{" "}
-          <button type="button" class="quiet" onClick={() => saveWork(labs)}>
+          <button type="button" class="quiet" onClick={() => setNote(saveWork(labs))}>
             Save it as a file
-          </button>
+          </button>{" "}
+          {note}
         </p>
       )}
     </footer>
