@@ -26,11 +26,12 @@ export function translate(file: string, source: string): Bundle | Mistake {
     if (namespace !== null)
       return { problem: "A namespace cannot run in a lab. Use an object.", place: placeOf(text, namespace) };
     // Sucrase lets most mistakes through, and each engine would report them in its own words.
-    const program = parse(module, { ecmaVersion, sourceType: "module", allowAwaitOutsideFunction: false });
+    const program = parse(module, { ecmaVersion, sourceType: "module" });
     const local = localImportIn(program);
     if (local !== null) return { problem: severalFiles, place: placeOf(module, local), needsOtherFiles: true };
     const script = convert(splitExports(module, program), "imports");
-    parse(`let module, exports, require; ${script}`, { ecmaVersion });
+    // The script runs in a function with these parameters. The checks explain why it cannot use `await`.
+    parse(`let module, exports, require; ${script}`, { ecmaVersion, allowAwaitOutsideFunction: true });
     return { code: instrument(script), map: sameLines(file, script) };
   } catch (error) {
     return syntaxMistake(error, file, text);
