@@ -80,7 +80,7 @@ checks:
           A number has only about 16 digits, so a gap cannot shrink for ever. The last letter has no right neighbour: does the gap after
           it have to shrink at all?
       nested-ties:
-        when: 'at once[^]*at once[^]*shows "\w{5,}"'
+        when: '(?:at once|n2 receives[^]*n2 types)[^]*(?:at once|n2 receives)[^]*shows "\w{5,}"'
         hint: |
           Two people typed at the same place, and then again between those two letters. That can go on any number of times. Does your
           code always find a place between two letters that have tied?

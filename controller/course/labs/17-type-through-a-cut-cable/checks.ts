@@ -54,8 +54,10 @@ export function mergeCheck(name: TypeName): Check {
     },
     search(learner) {
       let { failure, summary } = ofTwo.search(learner);
-      for (const steps of type.examples ?? [])
-        failure ??= smallestFailure(learner, 2, steps, "in a selected run of 2 nodes");
+      for (const steps of type.examples ?? []) {
+        const nodes = Math.max(2, new Set(steps.map(([node]) => node)).size);
+        failure ??= smallestFailure(learner, nodes, steps, `in a selected run of ${nodes} nodes`);
+      }
       if (failure !== null) return outcomeOf(failure);
       const found = `found among the runs of ${count(searched.nodes, "node")}`;
       const deep = searchMerges(learner, name, (steps) => smallestFailure(learner, searched.nodes, steps, found));

@@ -61,6 +61,20 @@ export type TypeName = "counter" | "list" | "text";
 export const alphabet = "abcdefghijkl 0:,|-AB.#mnopqrstuvwxyz";
 export const letterOf = (number: number) => alphabet.charAt(number % alphabet.length);
 
+/**
+ * Eight times, two people type at the same place and exchange copies. That place moves by `stride` letters each time. The third
+ * node misses all of it, and has typed at the first place too.
+ */
+function nestedTies(stride: number, [one, other, absent]: readonly [string, string, string]): readonly Step[] {
+  const rounds = Array.from({ length: 8 }, (_, round): readonly Step[] => [
+    [one, "insert", stride * round, letterOf(2 * round)],
+    [other, "insert", stride * round, letterOf(2 * round + 1)],
+    [one, "merge", other],
+    [other, "merge", one],
+  ]);
+  return [...rounds.flat(), [absent, "insert", 0, "z"], [absent, "merge", one], [one, "merge", absent]];
+}
+
 export const types: Record<TypeName, DataType> = {
   counter: {
     methods: ["add"],
@@ -140,6 +154,8 @@ export const types: Record<TypeName, DataType> = {
       ],
       // A word of 20 letters, typed between two others.
       Array.from({ length: 22 }, (_, at): Step => ["n1", "insert", Math.max(0, at - 1), letterOf(at)]),
+      // Before, between or after the letters that have just tied.
+      ...[0, 1, 2].flatMap((stride) => [nestedTies(stride, ["n1", "n2", "n3"]), nestedTies(stride, ["n2", "n3", "n1"])]),
     ],
     unit: "letter",
     // Each round of letters fills the gaps of the one before, because numbers run out if all are typed at one place.
