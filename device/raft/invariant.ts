@@ -1,5 +1,8 @@
 /** Invariant checks. A board that finds a violation stops, in production too, instead of returning wrong results. */
 
+/** Ends the message of a violation. A simulated board has no disk to keep. */
+export const operatorAdvice = " This board stops here; keep its disk and its log.";
+
 /** Thrown when an invariant does not hold. The board must stop and leave its disk unchanged. */
 export class InvariantViolation extends Error {
   override readonly name = "InvariantViolation";
@@ -10,9 +13,7 @@ export class InvariantViolation extends Error {
   readonly detail: string;
 
   constructor(invariant: string, detail: string) {
-    super(
-      `Impossible state: "${invariant}" does not hold (${detail}). This board stops here; keep its disk and its log.`,
-    );
+    super(`Impossible state: "${invariant}" does not hold (${detail}).${operatorAdvice}`);
     this.invariant = invariant;
     this.detail = detail;
   }

@@ -17,6 +17,7 @@ import {
   startedRoundOf,
   type Term,
 } from "../../device/raft/index.ts";
+import { operatorAdvice } from "../../device/raft/invariant.ts";
 import type { ReplicaEvent } from "../../device/replica/host.ts";
 import type { PeerMessage, Reply, Request } from "../../device/transport/protocol.ts";
 import { checkCarelessReply } from "../cluster/careless-client.ts";
@@ -170,7 +171,7 @@ export class Invariants {
         }
         return;
       case "stopped":
-        if (event.invariant !== null) this.doubted(board, event.reason);
+        if (event.invariant !== null) this.doubted(board, event.reason.replace(operatorAdvice, ""));
         return;
       default:
         return;

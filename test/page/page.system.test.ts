@@ -361,7 +361,7 @@ describe.skipIf(lacksBrowser)("the page in a browser", () => {
     await page.getByText(/^Raft \(\d+\)$/).click();
     await button(page, /counts-itself-before-durable: wrong answer$/).click();
     const goToCauseAndBack = async (mutant: string) => {
-      await page.locator(".verdict.invalid", { hasText: `broken rule: ${mutant}` }).waitFor();
+      await page.locator(".verdict.invalid", { hasText: `broken rule: ${mutant.replaceAll("-", " ")}` }).waitFor();
       await page.locator(".wrong-answer li > button", { hasText: mutant }).click();
       await page.locator(".wrong-answer [aria-current=true]", { hasText: mutant }).waitFor();
       expect(await page.locator(".verdict h2").innerText()).not.toContain("Valid");

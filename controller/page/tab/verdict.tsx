@@ -30,7 +30,7 @@ export function Verdict({ embedded, ...props }: Omit<PageProps, "onOpen">) {
       {mutant !== null && (
         <p class="rule" title={mutant}>
           <button type="button" class="quiet" onClick={() => props.player.ui.dialog("rules")}>
-            broken rule: {mutant}
+            broken rule: {mutant.replaceAll("-", " ")}
           </button>
         </p>
       )}

@@ -155,7 +155,10 @@ export const types: Record<TypeName, DataType> = {
       // A word of 20 letters, typed between two others.
       Array.from({ length: 22 }, (_, at): Step => ["n1", "insert", Math.max(0, at - 1), letterOf(at)]),
       // Before, between or after the letters that have just tied.
-      ...[0, 1, 2].flatMap((stride) => [nestedTies(stride, ["n1", "n2", "n3"]), nestedTies(stride, ["n2", "n3", "n1"])]),
+      ...[0, 1, 2].flatMap((stride) => [
+        nestedTies(stride, ["n1", "n2", "n3"]),
+        nestedTies(stride, ["n2", "n3", "n1"]),
+      ]),
     ],
     unit: "letter",
     // Each round of letters fills the gaps of the one before, because numbers run out if all are typed at one place.

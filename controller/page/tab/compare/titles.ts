@@ -17,7 +17,7 @@ const aspects: readonly ((run: RunDescription, other: RunDescription) => string)
   ({ bench }) => bench.name,
   ({ experiment, bench }) => replicationTexts[replicationOf(experiment, bench)],
   ({ experiment }) => (experiment.raft.paper ? "the paper's Raft" : "with pre-vote and resignation"),
-  ({ mutant }) => (mutant === null ? "all rules followed" : `broken rule: ${mutant}`),
+  ({ mutant }) => (mutant === null ? "all rules followed" : `broken rule: ${mutant.replaceAll("-", " ")}`),
   ({ bench: { timing } }) => `elections after ${timing.electionMinMs} ms`,
   (run, other) => ownActs(run, other) || (ownActs(other, run) && "without that"),
   // On real boards, a seed repeats only the requests.

@@ -49,7 +49,7 @@ test("each mutant has a start, with a wrong answer if a built-in experiment show
 /** The services elect leaders too, but without votes. */
 const isRaftElection = ({ kind, text }: { kind: string; text: string }) => kind === "elected" && text.includes(" vote");
 
-const few = ["takes-half-for-a-majority", "refuses-overtaken-requests", "answers-before-the-event"];
+const few = ["takes-half-for-a-majority", "refuses-overtaken-requests", "answers-before-the-event", "forgets-its-term"];
 
 describe.each(inject("isThorough") ? failingStarts : few.map(startOf))("given $mutant", ({ mutant, shows }) => {
   test(`then a click opens a run at the failure (${shows}), which does not happen without the mutant`, () => {

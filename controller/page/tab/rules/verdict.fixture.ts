@@ -15,4 +15,4 @@ export function entriesIn(text: string): readonly number[] {
 }
 
 /** Ids of changes, sessions and members, times of a board's clock, and JSON. A node's name may have many digits. */
-export const internals = /(?<![\w/-])\d{6,}|pi-\d\.[0-9a-f]{8}|µs|\{"|liveness:/;
+export const internals = /(?<![\w/-])\d{6,}|pi-\d\.[0-9a-f]{8}|µs|\{"|liveness:|keep its disk/;
