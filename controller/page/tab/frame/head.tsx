@@ -10,6 +10,7 @@ import type { PageProps, RunProps } from "../props.ts";
 import { ownOperations } from "../sandbox/own-operations.ts";
 import { formatMoment } from "../time.ts";
 import { HelpButtons } from "./help-buttons.tsx";
+import { lineHeadline } from "./line-headline.ts";
 import { Moments } from "./moments.tsx";
 import { Navigation } from "./navigation.tsx";
 
@@ -75,8 +76,7 @@ function headlineOf({ live, ui, explained, nowUs }: Player, branch: Branch): Pic
   // A wrong answer has its own line, at the same moment.
   if (own !== undefined && (line?.kind === "wrong" ? own.atUs > line.atUs : own.atUs >= (line?.atUs ?? 0))) return own;
   if (line === undefined) return { atUs: 0, text: "The boards start, and wait for a leader." };
-  // The other sentences of the line follow in the whole story.
-  return { atUs: line.atUs, text: line.text.replace(/\. .*/s, ".") };
+  return { atUs: line.atUs, text: lineHeadline(branch.film, line, nowUs.value) };
 }
 
 /** The whole story so far. Clicking a line seeks to its moment. */

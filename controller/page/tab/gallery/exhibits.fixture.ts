@@ -34,8 +34,8 @@ const points: Readonly<Record<string, Readonly<Record<string, RegExp>>>> = {
     "smaller-cluster": /trunk is cut/,
   },
   "Old leaders and slow clocks": {
-    "slow-leader": /two boards led/,
-    "clock-drift-lease": /two boards led/,
+    "slow-leader": /becomes the leader, in term 3/,
+    "clock-drift-lease": /becomes the leader, in term 3/,
     "figure-8": /becomes the leader, in term [5-9]/,
   },
   "Locks and queues, as with ZooKeeper": {
@@ -68,7 +68,7 @@ const shown: SketchPeriod = { fromMs: 0, toMs: 20_000 };
 const afterUs = 400_000;
 const answerParts = 60;
 
-function runOf(name: string): RunDescription {
+export function runOf(name: string): RunDescription {
   const experiment = offered.experiments.find((each) => each.name === name);
   const bench = offered.benches.find((each) => each.name === (experiment?.bench ?? defaultBench));
   if (experiment === undefined || bench === undefined) throw new Error(`There is no built-in experiment ${name}.`);
