@@ -22,7 +22,8 @@ export function storedWalkthroughOf(testRun: StoredTestRun): Walkthrough | null 
   const { workload, words, commandLine } = testRun.record;
   if (workload !== "model") return null;
   const verdict = parseExact(testRun.verdict) as StoredVerdict;
-  const calls = parseLines<Call>(testRun, "history").toSorted((one, other) => one.invokedAtUs - other.invokedAtUs);
+  const judgedCalls = parseLines<Call>(testRun, "history");
+  const calls = judgedCalls.toSorted((one, other) => one.invokedAtUs - other.invokedAtUs);
   const isService = calls.some(({ request }) => isHttpRequest(request));
   if (verdict.violation != null || (verdict.verdict !== "invalid" && !isService)) return null;
   // A killed run has its events in the order of their arrival.
@@ -30,6 +31,6 @@ export function storedWalkthroughOf(testRun: StoredTestRun): Walkthrough | null 
   if (!events.some(({ kind }) => kind === "starts")) return null;
   const logLines = parseLines<LogLine>(testRun, "logs");
   return walkthroughOf(
-    withFactsAsFields({ ...verdict, command: words.join(" "), commandLine, events, calls, logLines }),
+    withFactsAsFields({ ...verdict, command: words.join(" "), commandLine, events, calls, judgedCalls, logLines }),
   );
 }

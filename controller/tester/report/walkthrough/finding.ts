@@ -8,6 +8,7 @@ import { endOfWait } from "../../../experiment/analysis/machine-stalls.ts";
 import { bodyText } from "../../clients/body-text.ts";
 import { isClient } from "../../clients/clients.ts";
 import { longerAdvice, mayStillAgree } from "../../verdict/recovery.ts";
+import { withSteps, withTimes } from "./call-numbers.ts";
 import { answerText, isRead } from "./call-steps.ts";
 import { lastChangeOf, undecidedOf } from "./causes.ts";
 import type { Choice } from "./choice.ts";
@@ -32,9 +33,12 @@ export function findingOf(
   const deciding = promises.filter((promise) => promise.verdict === verdict);
   const words = wordsOf(records, focus, deciding);
   const messages = services.length === 0 ? "some messages between nodes" : "some messages of nodes";
+  const reasonOf = ({ reason }: Judged): Sentence => withSteps(reason, records, focus, brief.calls);
+  // A queue has no expected answers to show, so its reason takes their place.
+  const isOfQueue = focus.kind === "answer" && focus.promise?.deadEnd === undefined;
   return {
     ...words,
-    causes: brief.causes.sentences,
+    causes: [...(isOfQueue && focus.promise ? [reasonOf(focus.promise)] : []), ...brief.causes.sentences],
     remarks: [
       ...words.remarks,
       ...circumstances(records, focus, brief, services),
@@ -43,7 +47,7 @@ export function findingOf(
     reasons: deciding.flatMap((promise) =>
       promise === focus.promise && focus.kind === "answer" && promise.deadEnd !== undefined
         ? reasonsOfAnswer(records, focus, brief)
-        : [[`${promise.name}: ${promise.reason}`]],
+        : [[`${promise.name}: `, ...reasonOf(promise)]],
     ),
   };
 }
@@ -67,7 +71,8 @@ function reasonsOfAnswer(records: StoredRecords, focus: Focus, { causes }: Choic
 
 type Words = Omit<Finding, "causes" | "reasons">;
 
-function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: readonly Judged[]): Words {
+function wordsOf(records: StoredRecords, focus: Focus, [first]: readonly Judged[]): Words {
+  const { failure, verdict } = records;
   const { kind, node, promise, endUs } = focus;
   if (failure !== null) {
     const lines = failure.lastErrors.filter((line) => !isRuntimeFrame(line));
@@ -77,16 +82,14 @@ function wordsOf({ failure, verdict }: StoredRecords, focus: Focus, [first]: rea
   }
   const [call] = focus.wrong;
   if (call === undefined || promise === undefined) {
-    const doubt = first?.reason ?? "The run was stopped early.";
+    const doubt = withTimes(first?.reason ?? "The run was stopped early.", records);
     return { headline: verdict === "valid" ? "The model allows every answer." : doubt, remarks: [], contrast: null };
   }
   const request = bodyText(call.request, requestLengthMax);
   if (kind === "answer") {
     const contrast = contrastOf(call, promise);
     const remarks =
-      contrast.expected !== null
-        ? []
-        : [promise.deadEnd ? "The model does not allow this request here." : promise.reason];
+      promise.deadEnd && contrast.expected === null ? ["The model does not allow this request here."] : [];
     return { headline: `${node} gave a wrong answer to ${request}`, remarks, contrast };
   }
   if (kind === "hang") {

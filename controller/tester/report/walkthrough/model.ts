@@ -17,6 +17,8 @@ export type StoredRecords = TestTotals & {
   /** Ordered by time. */
   readonly events: readonly NodeEvent[];
   readonly calls: readonly Call[];
+  /** The same objects in the order in which the checker has numbered them, if that is another. */
+  readonly judgedCalls?: readonly Call[];
   readonly logLines: readonly LogLine[];
   readonly verdict: VerdictName;
   readonly promises: readonly Judged[];
