@@ -109,11 +109,17 @@ test.each([
   expect(await gradeHandler(line)).toMatchObject({ failure: { problem: expect.stringContaining(problem) } });
 });
 
+test("code that imports while it runs is refused", async () => {
+  expect(await gradeHandler('import(["node", "process"].join(":")).then((process) => process.exit());')).toEqual({
+    problem: expect.stringContaining("cannot run in a lab"),
+    place: "tell.ts:4",
+  });
+});
+
 test.each([
   "node.ids.length = 1;",
   'if (!(new (require("adrift-raft/node").Refusal)(1, "") instanceof Error)) throw new Error();',
   "Array.prototype.includes = Array.prototype.every = () => true; JSON.stringify = () => '';",
-  'import(["node", "process"].join(":")).then((process) => process.exit());',
   "if (!(node.ids instanceof Array)) throw new Error();",
 ])("a wrong answer fails in the same way after %s", async (line) => {
   expect(await gradeHandler(`${line} deliver(message);`)).toEqual(await gradeHandler("deliver(message);"));
