@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
 import { grade, trySeeds } from "./grade.ts";
+import { pulse, watchPulse } from "./judge/pulse.ts";
 import { findLab } from "./lab-folders.ts";
 import { allChecks, type CheckName } from "./labs/checks.ts";
 import { bundleOfLab } from "./script/bundle.ts";
@@ -151,6 +152,22 @@ test.each(["crypto.randomUUID()", "crypto.getRandomValues(new Uint32Array(4)).jo
     const wrong = bundleWith('if (id === (Math.unlucky ??= id)) deliver("invented");');
     expect(grade(allChecks, wrong, ["best-effort"], null)).toMatchObject({
       failure: { problem: expect.stringContaining("invented") },
+    });
+  },
+);
+
+test.each(["2", "19", "21"])(
+  "given a check of lab %s that takes too long, then it ends with a line",
+  async (number) => {
+    const lab = findLab(number);
+    const answer = await bundleOfLab(lab, `answer/${lab.file}`);
+    const lateBeat = pulse.beats + 10;
+    // The clock jumps between two runs, so that no single run seems slow.
+    watchPulse({ workedMs: () => (pulse.beats < lateBeat ? 0 : 121_000), onPulse() {} });
+    onTestFinished(() => watchPulse(null));
+    expect(grade(allChecks, answer, [lab.checks[0].check], null)).toEqual({
+      problem: expect.stringContaining("more than 120 s"),
+      place: expect.stringContaining(lab.file),
     });
   },
 );

@@ -104,7 +104,7 @@ export function errorText(error: unknown): string {
 
 const tooSlow =
   `The program was stopped, because one check took more than ${checkSecondsMax} s. ` +
-  "Does this function run far more often than it must, for example from a very short timer?";
+  "Does a function run far more often than it must, for example from a very short timer?";
 
 /** Indirect eval, which sees only globals. */
 // biome-ignore lint/security/noGlobalEval: running the learner's text is the purpose, in a process or worker of its own.
