@@ -152,7 +152,7 @@ test("given a second service whose clients make no progress, then liveness fails
   }));
   expect(demandLiveness(world, world.boards)).toMatchObject({
     demand: "every relay is answered",
-    detail: expect.stringMatching(/^r1 still waits; pi-1 running/),
+    detail: expect.stringMatching(/^r1 still waits; pi-1 is a running/),
   });
 });
 
