@@ -47,6 +47,11 @@ describe.skipIf(lacksBrowser)("the tick of a lab", () => {
     writeFileSync(file, answer);
     await mark(page, "passed");
     expect((await save(page)).note).toBe("Saved 1 lab as adrift-work.json.");
+    writeFileSync(file, `// Größe\n${answer}`, "latin1");
+    await mark(page, "unreadable");
+    writeFileSync(file, 'export * from "./other.ts";');
+    await mark(page, "not checked");
+    expect((await save(page)).note).toContain("Hand in the folder my-labs for what this file cannot hold: lab 8.");
     writeFileSync(file, wrong);
     await mark(page, "begun");
     expect((await save(page)).work.labs[lab.name]).toMatchObject({ source: wrong, isPassed: false });
@@ -65,8 +70,11 @@ describe.skipIf(lacksBrowser)("the tick of a lab", () => {
         .setInputFiles({ name: "a.json", mimeType: "", buffer: Buffer.from(work) });
       await page.getByRole("status").getByText(result).waitFor();
     };
-    await load("first", wrong, "Loaded 1 lab");
-    await mark(page, "begun");
+    for (const name of ["again", "first"]) {
+      await load(name, wrong, "Loaded 1 lab");
+      await expect.poll(() => page.getByLabel("Your name").inputValue(), { timeout }).toBe(name);
+      await mark(page, "begun");
+    }
     await load("second", answer, "Nothing was loaded");
     await page.getByRole("link", { name: lab.title }).click();
     await page.getByRole("link", { name: "All labs" }).click();

@@ -14,6 +14,7 @@ export function printed(values: readonly unknown[]): string {
 function textOf(value: unknown, depth: number): string {
   const inner = (each: unknown) => textOf(each, depth - 1);
   if (typeof value === "string") return JSON.stringify(value);
+  if (typeof value === "bigint") return `${value}n`;
   // A function that has crossed the border has lost its name, and has a text of its own.
   if (typeof value === "function") return Object.hasOwn(value, "toString") ? String(value) : `[function ${value.name}]`;
   if (typeof value !== "object" || value === null || value instanceof Error) return String(value);

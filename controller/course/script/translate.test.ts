@@ -60,6 +60,10 @@ test("one statement can export several variables", () => {
   expect(run(source)).toEqual([1, 2, 3, 4, 5, 6]);
 });
 
+test("import.meta is empty, and a string that names it stays", () => {
+  expect(run('export default [import.meta.main, "import.meta"];')).toEqual([undefined, "import.meta"]);
+});
+
 test("break and continue work without semicolons", () => {
   const source = `
     let sum = 0

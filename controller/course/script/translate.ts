@@ -4,7 +4,7 @@
  */
 
 import { parser } from "@lezer/javascript";
-import { type Program, parse } from "acorn";
+import { type Program, parse, type Token } from "acorn";
 import { type Transform, transform } from "sucrase";
 import { messageOf } from "../../../device/errors.ts";
 import { instrument, lengthMax } from "../diagnosis/instrument.ts";
@@ -26,10 +26,11 @@ export function translate(file: string, source: string): Bundle | Mistake {
     if (namespace !== null)
       return { problem: "A namespace cannot run in a lab. Use an object.", place: placeOf(text, namespace) };
     // Sucrase lets most mistakes through, and each engine would report them in its own words.
-    const program = parse(module, { ecmaVersion, sourceType: "module" });
+    const tokens: Token[] = [];
+    const program = parse(module, { ecmaVersion, sourceType: "module", onToken: tokens });
     const local = localImportIn(program);
     if (local !== null) return { problem: severalFiles, place: placeOf(module, local), needsOtherFiles: true };
-    const script = convert(splitExports(module, program), "imports");
+    const script = convert(splitExports(withoutImportMeta(module, tokens), program), "imports");
     // The script runs in a function with these parameters. The checks explain why it cannot use `await`.
     parse(`let module, exports, require; ${script}`, { ecmaVersion, allowAwaitOutsideFunction: true });
     return { code: instrument(script), map: sameLines(file, script) };
@@ -65,6 +66,14 @@ function namespaceIn(source: string): number | null {
 /** The offset of the first statement that imports a file, and not a package. */
 function localImportIn({ body }: Program): number | null {
   return body.find((statement) => "source" in statement && /^[./]/.test(`${statement.source?.value}`))?.start ?? null;
+}
+
+/** Replaces `import.meta` with an empty object, since the code runs as a script. All offsets stay the same. */
+function withoutImportMeta(module: string, tokens: readonly Token[]): string {
+  const starts = new Set(tokens.filter(({ type }) => type.keyword === "import").map(({ start }) => start));
+  return module.replaceAll("import.meta", (text, at: number) =>
+    starts.has(at) ? "Object()".padEnd(text.length) : text,
+  );
 }
 
 /** Gives each variable of `export const a = 1, b = 2` its own statement, because Sucrase declares only the first. */

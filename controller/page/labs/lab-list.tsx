@@ -6,6 +6,7 @@ import { links } from "../links.ts";
 import { course, hrefOf } from "../tab/page-course.ts";
 import { stateOf } from "../tab/progress.ts";
 import { lacksVerdict, rechecked } from "./recheck.ts";
+import { unreadableLabs } from "./store/folder-sync.ts";
 import type { TabLab } from "./tab-lab.ts";
 import { WorkFile } from "./work-file.tsx";
 
@@ -62,6 +63,7 @@ function Row({ step, lab }: { readonly step: CourseStep; readonly lab: TabLab | 
 }
 
 function markOf(step: CourseStep, lab: TabLab): string {
+  if (unreadableLabs.value.includes(step.id)) return "… unreadable";
   if (!lacksVerdict(lab)) return marks[stateOf(step)];
   return rechecked.value.includes(lab) ? "… checking" : "… not checked";
 }

@@ -13,6 +13,14 @@ import type { LabTools } from "./tools.ts";
 /** The labs that the list is checking, or will check next. */
 export const rechecked = signal<readonly TabLab[]>([]);
 
+/** The code that has turned out to import other files. */
+const importingSources = new Set<string>();
+
+/** Whether a check has found that the lab's code imports other files. */
+export function importsFiles(lab: TabLab): boolean {
+  return importingSources.has(sourceOf(lab));
+}
+
 /** Whether the learner has written code for a lab that the page can check, and that this release has not checked. */
 export function lacksVerdict(lab: TabLab): boolean {
   const source = sourceOf(lab);
@@ -24,23 +32,24 @@ export function lacksVerdict(lab: TabLab): boolean {
 /** Checks such labs one at a time, also those that change later. Returns the function that ends this. */
 export function startRechecking(labs: readonly TabLab[], tools: LabTools): () => void {
   const judge = new TabJudge();
-  /** The code of each lab that was last tried. A check that ends without a verdict is not repeated. */
+  /** The version of each lab that was last tried. A check that ends without a verdict is not repeated. */
   const tried = new Map<TabLab, string>();
   let isRunning = false;
   let isEnded = false;
 
-  const waiting = () => labs.filter((lab) => tried.get(lab) !== sourceOf(lab) && lacksVerdict(lab));
+  const waiting = () => labs.filter((lab) => tried.get(lab) !== versionOf(lab) && lacksVerdict(lab));
 
   async function checkAll(): Promise<void> {
     rechecked.value = waiting();
     if (isRunning) return;
     isRunning = true;
     for (let [lab] = waiting(); lab !== undefined && !isEnded; [lab] = waiting()) {
-      const [desk, source] = [new TabDesk(lab, tools), sourceOf(lab)];
+      const [desk, source, version] = [new TabDesk(lab, tools), sourceOf(lab), versionOf(lab)];
       const follower = { onProgress: () => undefined, isCancelled: () => isEnded || desk.source !== source };
       // The lab itself shows why it cannot be checked.
-      await new LabSession(lab, desk, judge).grade(follower).catch(() => undefined);
-      if (desk.source === source) tried.set(lab, source);
+      const result = await new LabSession(lab, desk, judge).grade(follower).catch(() => null);
+      if (result !== null && "needsOtherFiles" in result) importingSources.add(source);
+      tried.set(lab, version);
       rechecked.value = isEnded ? [] : waiting();
     }
     isRunning = false;
@@ -53,4 +62,9 @@ export function startRechecking(labs: readonly TabLab[], tools: LabTools): () =>
     judge.close();
     rechecked.value = [];
   };
+}
+
+/** Also changes when a file with the same code is loaded, which replaces its verdict. */
+function versionOf(lab: TabLab): string {
+  return `${readKept(`lab ${lab.name}`).serial} ${sourceOf(lab)}`;
 }

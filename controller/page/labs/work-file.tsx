@@ -9,7 +9,7 @@ import {
 } from "../../course/syllabus/saved-work.ts";
 import { coursePath } from "../tab/page-course.ts";
 import { keep, readKept, stateOf } from "../tab/progress.ts";
-import { lacksVerdict } from "./recheck.ts";
+import { importsFiles, lacksVerdict } from "./recheck.ts";
 import { isStartOf, sourceOf } from "./store/code.ts";
 import { codeWriter } from "./store/code-writer.ts";
 import { finished } from "./store/step-work.ts";
@@ -64,9 +64,10 @@ export function saveWork(labs: readonly TabLab[]): string {
 /** Names the labs for which a teacher who grades the file may give no points. */
 function warningsAbout(labs: readonly TabLab[]): readonly string[] {
   const warningOf = (lab: TabLab): string | null => {
+    if (importsFiles(lab) || (hasPassed(lab) && needsFolder(lab)))
+      return "Hand in the folder my-labs for what this file cannot hold";
     if (lacksVerdict(lab)) return "Not checked yet";
-    if (hasPassed(lab)) return needsFolder(lab) ? "Hand in the folder my-labs for what this file cannot hold" : null;
-    return isSaved(lab) ? "Not passed" : null;
+    return isSaved(lab) && !hasPassed(lab) ? "Not passed" : null;
   };
   return [...Map.groupBy(labs, warningOf)].flatMap(([warning, warned]) =>
     warning === null ? [] : `${warning}: ${listed(warned.map(({ number }) => `lab ${number}`))}.`,

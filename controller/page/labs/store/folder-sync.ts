@@ -19,6 +19,8 @@ const keepaliveLengthMax = 20_000;
 export const folderPath = signal<string | null>(null);
 /** Why the latest exchange failed; `null` after one that succeeded. */
 export const folderProblem = signal<string | null>(null);
+/** The ids of the labs whose files the latest exchange could not read. Their records may be outdated. */
+export const unreadableLabs = signal<readonly string[]>([]);
 
 /**
  * Exchanges work now, after each change, and when the learner comes or goes. Resolves after the first exchange.
@@ -65,6 +67,8 @@ async function exchange(): Promise<string | null> {
   const revisionAsked = revision.value;
   const { path, steps, problems } = await post<FolderWork>("read", {});
   folderPath.value = path;
+  const unreadable = keptIds().filter((id) => isLab(id) && !(id in steps));
+  if (!isSame(unreadable, unreadableLabs.value)) unreadableLabs.value = unreadable;
   const ids = [...new Set([...Object.keys(steps), ...keptIds().filter((id) => !isLab(id))])];
   // After a change in any tab, the response may be older than the records.
   if (revision.value === revisionAsked) {

@@ -177,7 +177,7 @@ test("titles name what distinguishes two runs", () => {
   expect(titlesOf([cutLeader, quiet])).toEqual(["Cut pi-3 at 3.00 s", "Without that"]);
   expect(titlesOf([cutLeader, cutFollower])).toEqual(["Cut pi-3 at 3.00 s", "Cut pi-1 at 2.00 s"]);
   expect(titlesOf([{ ...quiet, mutant: "votes-twice-in-a-term" }, quiet])).toEqual([
-    "Broken rule: votes-twice-in-a-term",
+    "Broken rule: votes twice in a term",
     "All rules followed",
   ]);
   const stored = { ...quiet, name: "2026-03-04T05-06-07-cuts" };
